@@ -16,7 +16,7 @@ SOURCES := pom.xml $(wildcard $(addsuffix /*/pom.xml,api server tools)) $(shell 
 .DELETE_ON_ERROR:
 .PHONY: help tools build dist package-files build-server build-producer build-consumer build-topic run demo local-cluster-start \
 	local-cluster-stop cluster-up cluster-down cluster-restart cluster-logs create-topic delete-topic \
-	list-topics producer-connect consumer-connect test test-system test-coverage test-one test-slow simulate chaos bench format check api publish clean
+	list-topics producer-connect consumer-connect test test-system test-coverage test-one test-slow simulate chaos fuzz bench format check api publish clean
 
 help: ## show this list
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1: /p' Makefile | awk '{ end = index($$0, ": "); printf "%-28s%s\n", substr($$0, 1, end - 1), substr($$0, end + 2) }'
@@ -120,6 +120,9 @@ chaos: build ## inject faults into three brokers under load; DURATION=2m RECORDS
 	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ChaosTest -Dmlog.scale=1 -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) -Dmlog.seed=$(or $(SEED),$$(date +%s)) \
 	  $(if $(RECORDS),-Dmlog.chaos.records=$(RECORDS)) $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
+
+fuzz: tools ## feed mutated inputs to the parsers; DURATION=10m for each target [TARGET=Avro]
+	@scripts/fuzz $(or $(DURATION),10m) $(TARGET)
 
 test-coverage: build ## run the tests of make test and make test-system, and report the coverage of each module
 	@scripts/run-tests test -Pcoverage $(OPTS)

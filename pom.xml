@@ -99,6 +99,8 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
+    <!-- Fetched by scripts/fuzz; no module depends on it. -->
+    <jazzer.version>0.30.0</jazzer.version>
     <asm.version>9.11.1</asm.version>
 
     <!-- Whether a module is for us alone; the others are published. -->

@@ -1,4 +1,4 @@
-/** The counts, durations and seeds of tests. */
+/** The counts, durations and seeds of tests, and the interface of fuzz targets. */
 @NullMarked
 package io.mlog.scale;
 

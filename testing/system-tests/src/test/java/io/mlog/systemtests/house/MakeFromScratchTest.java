@@ -34,6 +34,7 @@ class MakeFromScratchTest {
                     "test-coverage",
                     "simulate",
                     "chaos",
+                    "fuzz",
                     "bench",
                     "format",
                     "check",
@@ -104,6 +105,16 @@ class MakeFromScratchTest {
     void chaosRunsForAsLongAsItIsToldAndSaysItsSeed() throws Exception {
         assertThat(make("chaos", "DURATION=5s", "SEED=7").out())
                 .contains("chaos: seed 7, THOROUGH, for PT5S", " in 1 class: 0 failed");
+    }
+
+    @Test
+    @Order(5)
+    @Timeout(2_500)
+    void fuzzRunsOneTarget() throws Exception {
+        assertThat(make("fuzz", "TARGET=KeyFile", "DURATION=5s").out())
+                .containsPattern("KeyFile: no findings in \\d+ inputs");
+        assertThat(Commands.run(LIMIT, copy.make("fuzz", "TARGET=Arvo")).err())
+                .contains("there is no fuzz target 'Arvo'", "Avro");
     }
 
     @Test
