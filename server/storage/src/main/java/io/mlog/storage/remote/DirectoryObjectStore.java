@@ -9,6 +9,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -162,7 +163,12 @@ public final class DirectoryObjectStore implements ObjectStore {
         if (!files.isDirectory(root) && children(root).isEmpty()) {
             throw new IOException("the directory " + root + " does not exist: create or mount it");
         }
-        Path path = root.resolve(key);
+        Path path;
+        try {
+            path = root.resolve(key);
+        } catch (InvalidPathException e) {
+            throw new IOException("the key " + key + " is not a valid path: " + e.getReason(), e);
+        }
         if (!path.normalize().startsWith(root.normalize())) {
             throw new IOException("the key " + key + " is outside " + root);
         }

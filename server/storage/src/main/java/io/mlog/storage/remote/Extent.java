@@ -25,6 +25,24 @@ public record Extent(
         long uploadedMs) {
 
     /**
+     * Whether each extent has batches, and ends after the one before it and after {@code offset}.
+     */
+    static boolean ascend(List<Extent> extents, long offset) {
+        long last = offset;
+        for (Extent each : extents) {
+            if (each.end <= last || each.bytes <= 0) {
+                return false;
+            }
+            last = each.end;
+        }
+        return true;
+    }
+
+    boolean hasSizesOfDataObject() {
+        return bytes <= Integer.MAX_VALUE && footerBytes > 0;
+    }
+
+    /**
      * The index of the first extent that ends after {@code offset}; the size of the list if there
      * is none.
      */

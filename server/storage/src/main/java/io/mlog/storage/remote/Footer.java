@@ -31,6 +31,23 @@ public record Footer(
     public record Chunk(
             long base, long end, int position, int bytes, long maxTimestampMs, int crc) {}
 
+    /** Whether this is the footer of {@code object}, and its chunks cover that object exactly. */
+    public boolean matches(Extent object) {
+        long offset = object.base();
+        long position = 0;
+        for (Chunk chunk : chunks) {
+            if (chunk.base != offset
+                    || chunk.end <= offset
+                    || chunk.position != position
+                    || chunk.bytes <= 0) {
+                return false;
+            }
+            offset = chunk.end;
+            position += chunk.bytes;
+        }
+        return name.equals(object.name()) && offset == object.end() && position == object.bytes();
+    }
+
     /** The aborted transactions that may have batches in the chunk. */
     public List<AbortedTransaction> abortedIn(Chunk chunk) {
         return aborted.stream()

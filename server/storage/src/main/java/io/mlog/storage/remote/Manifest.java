@@ -52,6 +52,13 @@ public record Manifest(
                 List.of());
     }
 
+    /** Whether the extents can be searched and read. A checksum does not prove that. */
+    public boolean isConsistent() {
+        return Extent.ascend(pages, start)
+                && Extent.ascend(objects, pages.isEmpty() ? start : pages.getLast().end())
+                && objects.stream().allMatch(Extent::hasSizesOfDataObject);
+    }
+
     /** Only the part that readers need. */
     public Manifest withoutProducers() {
         return new Manifest(

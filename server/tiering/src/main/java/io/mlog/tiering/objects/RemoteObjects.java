@@ -54,9 +54,13 @@ public final class RemoteObjects implements AutoCloseable {
     }
 
     /** Receives the bytes of a chunk. They are valid only if the download returns normally. */
-    public interface ChunkSink {
+    public interface ChunkSink extends BatchStream.Listener {
         /** Position 0 starts the chunk, possibly for the second time. */
         void accept(int position, ByteBuffer bytes) throws IOException;
+
+        /** A batch is complete. {@code head} has its header at index 0. */
+        @Override
+        default void batch(ByteBuffer head, int position) {}
     }
 
     private interface Attempt<T> {
@@ -125,7 +129,9 @@ public final class RemoteObjects implements AutoCloseable {
                 Keys.directory(owner, partition) + name,
                 0,
                 -1,
-                bytes -> RemoteFormat.manifest(bytes).filter(it -> it.name().equals(name)));
+                bytes ->
+                        RemoteFormat.manifest(bytes)
+                                .filter(it -> it.name().equals(name) && it.isConsistent()));
     }
 
     public Page page(TopicIdPartition partition, Extent page) throws IOException {
@@ -133,7 +139,7 @@ public final class RemoteObjects implements AutoCloseable {
                 Keys.of(partition, page),
                 0,
                 -1,
-                bytes -> RemoteFormat.page(bytes).filter(it -> it.name().equals(page.name())));
+                bytes -> RemoteFormat.page(bytes).filter(it -> it.matches(page)));
     }
 
     public Footer footer(TopicIdPartition partition, Extent object) throws IOException {
@@ -141,7 +147,7 @@ public final class RemoteObjects implements AutoCloseable {
                 Keys.of(partition, object),
                 object.bytes(),
                 object.footerBytes(),
-                bytes -> RemoteFormat.footer(bytes).filter(it -> it.name().equals(object.name())));
+                bytes -> RemoteFormat.footer(bytes).filter(it -> it.matches(object)));
     }
 
     private <T> T decoded(
@@ -178,6 +184,7 @@ public final class RemoteObjects implements AutoCloseable {
     private int stream(String key, Footer.Chunk chunk, ByteBuffer buffer, ChunkSink sink)
             throws IOException {
         CRC32C crc = new CRC32C();
+        BatchStream batches = new BatchStream(sink);
         int at = 0;
         try (ReadableByteChannel in = store().get(key, chunk.position(), chunk.bytes())) {
             while (at < chunk.bytes()
@@ -188,13 +195,14 @@ public final class RemoteObjects implements AutoCloseable {
                 int count = buffer.flip().remaining();
                 crc.update(buffer);
                 sink.accept(at, buffer.rewind());
+                batches.feed(buffer.rewind());
                 at += count;
                 downloadedBytes.add(count);
             }
         } catch (BatchStream.MalformedException malformed) {
             throw corrupt(key, chunk.position(), chunk.bytes());
         }
-        if (at < chunk.bytes() || (int) crc.getValue() != chunk.crc()) {
+        if (at < chunk.bytes() || (int) crc.getValue() != chunk.crc() || !batches.isAtBoundary()) {
             throw corrupt(key, chunk.position(), chunk.bytes());
         }
         return at;

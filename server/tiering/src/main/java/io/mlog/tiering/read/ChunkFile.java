@@ -3,7 +3,6 @@ package io.mlog.tiering.read;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.remote.Footer;
-import io.mlog.tiering.objects.BatchStream;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.EOFException;
 import java.io.IOException;
@@ -22,7 +21,6 @@ final class ChunkFile implements RemoteObjects.ChunkSink {
     private final long[] offsets;
     private final int[] positions;
     private int entries;
-    private BatchStream batches = new BatchStream(this::index);
 
     /** The start of a batch, or the end of the chunk. */
     record Boundary(long offset, int position) {}
@@ -50,13 +48,12 @@ final class ChunkFile implements RemoteObjects.ChunkSink {
     public void accept(int position, ByteBuffer bytes) throws IOException {
         if (position == 0) {
             entries = 0;
-            batches = new BatchStream(this::index);
         }
-        batches.feed(bytes);
         file.write(bytes, position);
     }
 
-    private void index(ByteBuffer head, int position) {
+    @Override
+    public void batch(ByteBuffer head, int position) {
         if (entries == 0 || position - positions[entries - 1] >= SPACING) {
             offsets[entries] = BatchHeader.baseOffset(head, 0);
             positions[entries++] = position;
@@ -95,9 +92,9 @@ final class ChunkFile implements RemoteObjects.ChunkSink {
     }
 
     private Boundary after(Boundary start, ByteBuffer header, int at) throws IOException {
-        int size = BatchHeader.sizeBytes(header, at);
-        if (BatchHeader.baseOffset(header, at) != start.offset
-                || size < BatchHeader.SIZE
+        int size = header.limit() - at < BatchHeader.SIZE ? 0 : BatchHeader.sizeBytes(header, at);
+        if (size < BatchHeader.SIZE
+                || BatchHeader.baseOffset(header, at) != start.offset
                 || size > chunk.bytes() - start.position) {
             throw new IOException("the cached copy of offset " + start.offset + " is corrupt");
         }

@@ -17,9 +17,10 @@ import io.mlog.core.metadata.image.ReplicaLog;
 import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.TopicImage;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
@@ -216,9 +217,9 @@ public final class ImageCodec {
                 commandCount,
                 level,
                 clusterId,
-                topics.stream().collect(Collectors.toMap(TopicImage::name, topic -> topic)),
-                topics.stream().collect(Collectors.toMap(TopicImage::id, TopicImage::name)),
-                brokers.stream().collect(Collectors.toMap(BrokerImage::id, broker -> broker)),
+                unique(topics, TopicImage::name, topic -> topic, in),
+                unique(topics, TopicImage::id, TopicImage::name, in),
+                unique(brokers, BrokerImage::id, broker -> broker, in),
                 nextBrokerId,
                 nextProducerId,
                 configs,
@@ -228,6 +229,17 @@ public final class ImageCodec {
                 schemaIds,
                 loweredMinIsr,
                 missedOffsets);
+    }
+
+    private static <T, K, V> Map<K, V> unique(
+            List<T> all, Function<T, K> key, Function<T, V> value, FieldReader in) {
+        Map<K, V> map = HashMap.newHashMap(all.size());
+        for (T each : all) {
+            if (map.put(key.apply(each), value.apply(each)) != null) {
+                throw in.damaged("the topic or broker '" + key.apply(each) + "' twice");
+            }
+        }
+        return map;
     }
 
     /** A group has a name, and by partition an offset and the time of its commit. */
