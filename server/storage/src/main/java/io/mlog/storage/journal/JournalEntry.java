@@ -1,5 +1,7 @@
 package io.mlog.storage.journal;
 
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicName;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.PartitionName;
 import java.nio.ByteBuffer;
@@ -55,6 +57,12 @@ public record JournalEntry(
 
     private static JournalEntry take(long roundAddress, ByteBuffer bytes) {
         PartitionName name = PartitionName.take(bytes);
+        try {
+            // The name becomes a path.
+            TopicName.check(name.topicPartition().topic());
+        } catch (MlogException e) {
+            throw new IllegalArgumentException("an entry with an invalid topic name", e);
+        }
         if (bytes.remaining() >= PLACE_BYTES) {
             long segmentBase = bytes.getLong();
             int position = bytes.getInt();

@@ -76,6 +76,13 @@ public record JournalState(long journalId, long head, Map<PartitionName, Long> d
         try {
             long journalId = body.getLong();
             long head = body.getLong();
+            if (head < 0 || Address.position(head) < 0 || head % RoundHeader.BLOCK_BYTES != 0) {
+                throw CheckedFile.damaged(
+                        file,
+                        CheckedFile.HEADER_BYTES + Long.BYTES,
+                        "the address of a round",
+                        head);
+            }
             Map<PartitionName, Long> discarded = new LinkedHashMap<>();
             for (int left = body.getInt(); left > 0; left--) {
                 discarded.put(PartitionName.take(body), body.getLong());

@@ -395,7 +395,11 @@ public final class MemoryFileStore implements FileStore {
                     fits = (int) Math.max(0, source.remaining() - (growth - Math.max(0, room)));
                 }
                 boolean whole = fits >= source.remaining();
-                inode.write(source, Math.min(fits, source.remaining()), at, clockMs.getAsLong());
+                inode.write(
+                        source,
+                        Math.min(fits, source.remaining()),
+                        fits == 0 ? Math.min(at, inode.size()) : at,
+                        clockMs.getAsLong());
                 if (full) {
                     throw new NoSpaceException("no space left to write " + path);
                 }
