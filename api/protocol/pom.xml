@@ -31,6 +31,11 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The test scope orders the build without making the processor a dependency of applications. -->
     <dependency>
       <groupId>io.mlog</groupId>

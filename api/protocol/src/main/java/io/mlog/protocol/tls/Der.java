@@ -52,7 +52,7 @@ final class Der {
         return new Der(tag, content);
     }
 
-    private static void require(boolean valid) {
+    static void require(boolean valid) {
         if (!valid) {
             throw new IllegalArgumentException("contains a corrupt private key");
         }

@@ -39,6 +39,9 @@ final class PrivateKeys {
     /** The header of OpenSSL's traditional encryption. */
     private static final Pattern DEK_INFO = Pattern.compile("DEK-Info: *([\\w-]+),(\\p{XDigit}+)");
 
+    /** Takes some seconds. A corrupt count could otherwise keep a thread busy for half an hour. */
+    private static final int MAX_ITERATIONS = 20_000_000;
+
     // Object identifiers of RFC 8018, as the hexadecimal content of their DER encoding.
     private static final String PBES2 = "2a864886f70d01050d";
     private static final String PBKDF2 = "2a864886f70d01050c";
@@ -120,6 +123,7 @@ final class PrivateKeys {
         try {
             EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(der);
             Cipher cipher = Cipher.getInstance(encrypted.getAlgName());
+            checkedIterations(info.element(0).element(1));
             cipher.init(
                     Cipher.DECRYPT_MODE,
                     SecretKeyFactory.getInstance(encrypted.getAlgName())
@@ -152,7 +156,7 @@ final class PrivateKeys {
                 new PBEKeySpec(
                         password.toCharArray(),
                         settings.element(0).content(),
-                        new BigInteger(settings.element(1).content()).intValue(),
+                        checkedIterations(settings),
                         cipher.keyBytes() * Byte.SIZE);
         byte[] key =
                 SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
@@ -161,10 +165,23 @@ final class PrivateKeys {
         return cipher.decrypt(key, encryption.element(1).content(), data);
     }
 
+    /** The settings of every key derivation begin with a salt and the number of iterations. */
+    private static int checkedIterations(Der settings) {
+        BigInteger count = new BigInteger(1, settings.element(1).content());
+        Der.require(settings.element(0).content().length > 0 && count.signum() > 0);
+        if (count.compareTo(BigInteger.valueOf(MAX_ITERATIONS)) > 0) {
+            throw new IllegalArgumentException(
+                    "is encrypted with more than %s iterations: encrypt it again with 'openssl pkcs8 -topk8 -in FILE'"
+                            .formatted(MAX_ITERATIONS));
+        }
+        return count.intValue();
+    }
+
     /** The key is a chain of MD5 hashes of the password and the first 8 bytes of the IV. */
     private static byte[] decryptTraditional(MatchResult header, byte[] data, String password)
             throws GeneralSecurityException {
         BlockCipher cipher = cipher(header.group(1));
+        Der.require(header.group(2).length() % 2 == 0);
         byte[] iv = HexFormat.of().parseHex(header.group(2));
         MessageDigest md5 = MessageDigest.getInstance("MD5");
         ByteArrayOutputStream key = new ByteArrayOutputStream();
