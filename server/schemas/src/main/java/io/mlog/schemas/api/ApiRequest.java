@@ -149,6 +149,9 @@ final class ApiRequest {
             throw new RegistryException(
                     Code.BAD_REQUEST,
                     "the request body is not valid JSON: " + JsonTrees.describe(malformed));
+        } catch (NumberFormatException overflow) {
+            throw new RegistryException(
+                    Code.BAD_REQUEST, "the request body has a number whose exponent is too large");
         }
     }
 }
