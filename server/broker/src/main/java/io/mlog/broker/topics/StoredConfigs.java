@@ -106,7 +106,7 @@ public final class StoredConfigs implements ConfigService {
             command = new SetConfigs(owner, replace, edits(owner, changes));
             if (owner.kind() == ConfigOwner.Kind.GROUP) {
                 Map<String, String> after = after(command, image.configs(owner));
-                groups.get().check(after);
+                groups.get().check(DeadLetterConfigs.withoutAuthors(after));
                 return new DeadLetterChange(caller, command, image, after)
                         .authorize(topicsOfGroup)
                         .thenCompose(authorized ->

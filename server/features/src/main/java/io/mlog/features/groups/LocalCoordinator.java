@@ -1,6 +1,7 @@
 package io.mlog.features.groups;
 
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.groups.CoordinatorLogs;
@@ -261,7 +262,7 @@ public final class LocalCoordinator implements AutoCloseable {
             Map<String, String> now = image.configs(owner);
             if (owner.kind() == ConfigOwner.Kind.GROUP
                     && !now.equals(before.getOrDefault(owner, Map.of()))) {
-                coordinator.configure(owner.name(), now);
+                coordinator.configure(owner.name(), DeadLetterConfigs.withoutAuthors(now));
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.mlog.groups.embed;
 
-import io.mlog.core.metadata.image.DeadLetterConfigs;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -26,7 +25,7 @@ public final class OwnGroupConfigs {
 
     /** The configs that Kafka's coordinator knows. */
     static Map<String, String> without(Map<String, String> set) {
-        Map<String, String> rest = new HashMap<>(DeadLetterConfigs.withoutAuthors(set));
+        Map<String, String> rest = new HashMap<>(set);
         rest.keySet().removeAll(DEFINITIONS.names());
         return rest;
     }
