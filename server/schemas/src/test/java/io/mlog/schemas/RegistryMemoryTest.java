@@ -98,6 +98,15 @@ class RegistryMemoryTest extends RegistryFixture {
     }
 
     @Test
+    void aLookupAmongThousandsOfVersionsDoesNotReadThemAll() {
+        writeSchema("a", 1, 1, V1, "");
+        IntStream.rangeClosed(2, 2000).forEach(id -> writeSchema("a", id, id, schema(id), ""));
+
+        assertThat(register("a", V1.replace(",", ", "))).isEqualTo(1);
+        assertThat(cluster.remoteReads).isLessThan(1010);
+    }
+
+    @Test
     void aTransitiveCheckReadsMoreVersionsThanFitIntoMemory() {
         writeSchema("a", 1, 1, V1, "");
         IntStream.rangeClosed(2, 300).forEach(id -> writeSchema("a", id, id, schema(id), ""));

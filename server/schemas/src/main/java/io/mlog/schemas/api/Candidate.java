@@ -26,6 +26,9 @@ final class Candidate {
     /** Another user's schemas can have equal hashes, and must not make a registration slow. */
     private static final int MAX_SEARCHED_TEXTS = 16;
 
+    /** Older versions are parsed only if they have the same words, or the search would time out. */
+    private static final int MAX_PARSED_VERSIONS = 1000;
+
     private final Scope scope;
     private final Subject subject;
     private final SchemaText given;
@@ -94,6 +97,7 @@ final class Candidate {
         List<Version> alike = new ArrayList<>(versions);
         alike.removeIf(each ->
                 !each.schema().type().equals(given.type())
+                        || each.schema().hasReferences() == given.references().isEmpty()
                         || (given.hasMetadataOrRules() && each.schema().frameHash() != frame));
         Collections.reverse(alike);
         return alike.stream()
@@ -102,10 +106,23 @@ final class Candidate {
                                 && textOf(each.schema()).text().equals(given.text())
                                 && fits(each.schema()))
                 .findFirst()
-                .or(() ->
-                        alike.stream()
-                                .filter(each -> isSpellingOf(each.schema()) && fits(each.schema()))
-                                .findFirst());
+                .or(() -> alike.isEmpty() ? Optional.empty() : otherSpelling(alike, words));
+    }
+
+    private Optional<Version> otherSpelling(List<Version> newestFirst, int words) {
+        int canonicalWords = given.withText(parsed().canonical()).wordsHash();
+        for (int i = 0; i < newestFirst.size(); i++) {
+            StoredSchema each = newestFirst.get(i).schema();
+            boolean promising =
+                    i < MAX_PARSED_VERSIONS
+                            || scope.parsed().hasFingerprint(each)
+                            || each.wordsHash() == words
+                            || each.wordsHash() == canonicalWords;
+            if (promising && isSpellingOf(each) && fits(each)) {
+                return Optional.of(newestFirst.get(i));
+            }
+        }
+        return Optional.empty();
     }
 
     private boolean fits(StoredSchema schema) {

@@ -12,8 +12,8 @@ import io.mlog.schemas.state.SchemaText;
 import io.mlog.schemas.state.Subject;
 import io.mlog.schemas.state.Version;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.UUID;
 
 /** Compares a new schema with a subject's versions, and explains each problem. One use. */
 final class CompatibilityCheck {
@@ -25,7 +25,6 @@ final class CompatibilityCheck {
 
     /** After a hard delete, the new schema's references may name other schemas. */
     private record Comparison(
-            UUID old,
             CompatibilityLevel level,
             boolean lenient,
             List<Integer> referencedVersions,
@@ -76,19 +75,18 @@ final class CompatibilityCheck {
         List<Integer> referenced =
                 candidate.given().references().stream().map(SchemaText.Reference::version).toList();
         long removals = referenced.isEmpty() ? 0 : scope.state().removals();
-        for (int i = versions.size() - 1; i >= oldest; i--) {
-            Comparison comparison =
-                    new Comparison(
-                            versions.get(i).schema().guid(), level, lenient, referenced, removals);
-            if (scope.progress().hasPassed(comparison)) {
-                continue;
-            }
+        BitSet passed =
+                scope.progress()
+                        .passed(versions, new Comparison(level, lenient, referenced, removals));
+        for (int i = passed.previousClearBit(versions.size() - 1);
+                i >= oldest;
+                i = passed.previousClearBit(i)) {
             scope.beforeStep();
             List<String> problems = problemsWith(versions.get(i));
             if (!problems.isEmpty()) {
                 return problems;
             }
-            scope.progress().pass(comparison);
+            passed.set(i);
         }
         return List.of();
     }

@@ -1,10 +1,12 @@
 package io.mlog.schemas.api;
 
+import io.mlog.schemas.state.Version;
 import io.mlog.services.Turns;
-import java.util.HashSet;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the earlier turns of one request have found. A decision that parses or compares many
@@ -14,7 +16,10 @@ import java.util.function.Supplier;
 public final class Progress {
     private static final long NO_STEP = -1;
 
-    private final Set<Object> passed = new HashSet<>();
+    private final BitSet passed = new BitSet();
+    private @Nullable Object terms;
+    private int versionCount;
+    private int versionsHash;
     private boolean inTurn;
     private long firstStepMs = NO_STEP;
     private long earlierMs;
@@ -58,12 +63,22 @@ public final class Progress {
         return earlierMs;
     }
 
-    /** {@code comparison} contains everything on which its result depends. */
-    boolean hasPassed(Object comparison) {
-        return passed.contains(comparison);
-    }
-
-    void pass(Object comparison) {
-        passed.add(comparison);
+    /**
+     * The indexes of the versions that have passed, which the caller extends. Many requests may
+     * wait for a turn, so a version takes only a bit. Any change except a further version clears
+     * them.
+     *
+     * @param newTerms everything else on which the results depend
+     */
+    BitSet passed(List<Version> versions, Object newTerms) {
+        if (!newTerms.equals(terms)
+                || versions.size() < versionCount
+                || versions.subList(0, versionCount).hashCode() != versionsHash) {
+            passed.clear();
+        }
+        terms = newTerms;
+        versionCount = versions.size();
+        versionsHash = versions.hashCode();
+        return passed;
     }
 }
