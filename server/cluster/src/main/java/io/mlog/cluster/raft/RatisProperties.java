@@ -76,7 +76,8 @@ final class RatisProperties {
         // Else every command is followed by an entry, and an fsync, that only repeats the commit
         // index: a leader finds it again by being elected.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
+        // Each entry takes about 500 bytes of heap until its whole segment is purged.
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, BATCH);
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(
                 properties, SizeInBytes.valueOf(BATCH.getSize() + 64));
