@@ -35,7 +35,7 @@ function usePlot(box, chart, onCursor) {
   useEffect(() => {
     const stop = new AbortController();
     import('./lib/uplot.js').then(({ default: Plot }) => {
-      if (stop.signal.aborted) return;
+      if (stop.signal.aborted || !box.current) return;
       const made = new Plot(options(Plot, chart, box.current.clientWidth, onCursor), [[]], box.current);
       const resizes = new ResizeObserver(([{ contentRect: { width } }]) => made.setSize({ width, height: HEIGHT }));
       resizes.observe(box.current);
