@@ -53,7 +53,8 @@ serviceAccount:
   # For IRSA: eks.amazonaws.com/role-arn: arn:aws:iam::ACCOUNT:role/ROLE
   annotations: {}
 
-# The heap is half of the memory limit, up to 2 GiB. The rest is page cache.
+# The heap is half of the memory limit, up to 2 GiB. Network buffers adapt to the rest, and what they do not use
+# is page cache. Set at least 512Mi.
 resources:
   requests:
     cpu: 500m

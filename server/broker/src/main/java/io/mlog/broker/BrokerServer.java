@@ -348,6 +348,11 @@ public final class BrokerServer implements AutoCloseable {
         return new HostPort(bindHost, ports.clientPort());
     }
 
+    /** The memory outside the heap, for a program around this broker. */
+    public BufferMemory buffers() {
+        return memory.buffers();
+    }
+
     /** Every port that serves clients. */
     public List<BoundListener> listeners() {
         return ports.bound();

@@ -26,7 +26,7 @@ final class Decompressor {
     private static final int ZSTD_SINGLE_SEGMENT = 0x20;
 
     /** Windows up to the size that the format recommends are not counted; they are off the heap. */
-    private static final long ZSTD_USUAL_WINDOW_BYTES = 8 << 20;
+    static final long ZSTD_USUAL_WINDOW_BYTES = 8 << 20;
 
     /** The library rejects a frame with a larger window. */
     private static final long ZSTD_LARGEST_WINDOW_BYTES = 128 << 20;

@@ -24,6 +24,7 @@ final class RecordBytes implements AutoCloseable {
     private final ByteBuffer window;
     private long before;
     private long libraryBytes;
+    private long offHeapBytes;
 
     private RecordBytes(ByteBuffer plain, Room room) {
         this.more = null;
@@ -171,7 +172,17 @@ final class RecordBytes implements AutoCloseable {
         if (before + window.limit() > maxBytes) {
             throw tooLarge();
         }
+        countLargeWindow();
         return true;
+    }
+
+    /** A zstd window is outside the heap, and becomes resident as the content fills it. */
+    private void countLargeWindow() {
+        long bytes = Math.min(libraryBytes, before) - Decompressor.ZSTD_USUAL_WINDOW_BYTES;
+        if (bytes > offHeapBytes) {
+            room.takeOffHeap(bytes - offHeapBytes, offHeapBytes);
+            offHeapBytes = bytes;
+        }
     }
 
     private MlogException tooLarge() {
@@ -187,6 +198,10 @@ final class RecordBytes implements AutoCloseable {
     public void close() {
         room.giveBack(libraryBytes);
         libraryBytes = 0;
+        if (offHeapBytes > 0) {
+            room.giveBackOffHeap(offHeapBytes);
+            offHeapBytes = 0;
+        }
         try {
             if (more != null) {
                 more.close();

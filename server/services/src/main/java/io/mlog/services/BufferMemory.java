@@ -19,14 +19,21 @@ public final class BufferMemory {
     public static final String REMEDY = "give the broker more memory beyond its heap (MLOG_HEAP)";
 
     private static final long MAX_RESERVE_BYTES = 448L << 20;
+    private static final long LARGE_USE_BYTES = 8 << 20;
 
     private final MemoryBudget budget;
     private final long totalBytes;
     private long reservedBytes;
+    private volatile Runnable beforeLargeUse = () -> {};
 
     BufferMemory(MemoryBudget budget, long availableBytes) {
         this.budget = budget;
         this.totalBytes = Math.clamp(availableBytes, MIN_BYTES, MAX_BYTES);
+    }
+
+    /** Sets what runs before several megabytes are allocated at once. It must be brief. */
+    public void beforeLargeUse(Runnable action) {
+        beforeLargeUse = action;
     }
 
     /** The shares and the reserve together. */
@@ -52,7 +59,10 @@ public final class BufferMemory {
     /** Takes memory from the reserve if it is free now. */
     public synchronized boolean tryReserve(long bytes) {
         boolean fits = bytes <= freeBytes();
-        reservedBytes += fits ? bytes : 0;
+        if (fits) {
+            announce(reservedBytes % LARGE_USE_BYTES + bytes);
+            reservedBytes += bytes;
+        }
         return fits;
     }
 
@@ -68,12 +78,17 @@ public final class BufferMemory {
             budget.add(MemoryKind.RESPONSE_BUFFERS, -bytes);
             return false;
         }
+        announce(bytes);
         return true;
     }
 
     /** The same question for a caller that counts the bytes itself. */
     public synchronized boolean hasRoomForResponse(long bytes) {
-        return responseExcessBytes() + bytes <= largestBytes() - reservedBytes;
+        boolean fits = responseExcessBytes() + bytes <= largestBytes() - reservedBytes;
+        if (fits) {
+            announce(bytes);
+        }
+        return fits;
     }
 
     /** Whether responses have taken more than the reserve. */
@@ -92,6 +107,12 @@ public final class BufferMemory {
                         ErrorCode.REQUEST_TIMED_OUT,
                         "other requests are using the memory that %s needs: retry, or %s"
                                 .formatted(what, REMEDY));
+    }
+
+    private void announce(long bytes) {
+        if (bytes >= LARGE_USE_BYTES) {
+            beforeLargeUse.run();
+        }
     }
 
     private long freeBytes() {

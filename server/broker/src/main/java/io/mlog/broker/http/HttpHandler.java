@@ -51,6 +51,19 @@ public final class HttpHandler extends ChannelInboundHandlerAdapter implements H
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
         added.channel().attr(HttpActivity.KEY).set(this);
+        added.channel().closeFuture().addListener(_ -> dropInput());
+    }
+
+    /**
+     * The bytes that epoll reads from a paused connection at its end must not wait for a later
+     * task.
+     */
+    private void dropInput() {
+        pipelined.forEach(ReferenceCountUtil::release);
+        pipelined.clear();
+        if (!proceeding && current != null && current.pausesReading()) {
+            current.disconnected();
+        }
     }
 
     @Override
@@ -114,8 +127,6 @@ public final class HttpHandler extends ChannelInboundHandlerAdapter implements H
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        pipelined.forEach(ReferenceCountUtil::release);
-        pipelined.clear();
         if (current != null) {
             current.disconnected();
         }

@@ -34,9 +34,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final long NOTHING_TO_SEND = 0;
     private static final long UNREAD_UNDER_PRESSURE_MS = 5_000;
 
-    /** What Netty's pool keeps beyond the buffers that are in use. */
-    private static final long IDLE_POOL_BYTES = 16 << 20;
-
     private final ListenerContext context;
     private final Channel channel;
 
@@ -197,7 +194,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (outbound == null || (outbound.isEmpty() && channel.config().isAutoRead())) {
             return;
         }
-        long limitBytes = context.memory().buffers().totalBytes() + IDLE_POOL_BYTES;
+        long limitBytes = context.memory().buffers().totalBytes();
         if (channel.alloc() instanceof ByteBufAllocatorMetricProvider pool
                 && pool.metric().usedDirectMemory() > limitBytes) {
             closeFor(

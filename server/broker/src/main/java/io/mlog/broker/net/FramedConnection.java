@@ -72,6 +72,17 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                         ? new KafkaSession(this, context)
                         : new JsonSession(this, context);
         receiveBuffers.preferFramesOf(frames);
+        channel.closeFuture().addListener(_ -> dropInput());
+    }
+
+    /**
+     * When a peer closes, epoll reads all its remaining bytes even if reading is paused. Thousands
+     * of connections can do so before the first of them gets {@link #channelInactive}.
+     */
+    private void dropInput() {
+        if (!taking) {
+            frames.close();
+        }
     }
 
     static FramedConnection speaking(
@@ -345,6 +356,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                     wakeAfter(FrameBudget.RETRY_MS);
                     break;
                 }
+                replies.flushIfLarge();
             }
         } catch (BadFrameException e) {
             report(CloseReason.BAD_FRAME, e.reason());

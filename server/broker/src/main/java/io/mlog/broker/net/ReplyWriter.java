@@ -26,10 +26,13 @@ final class ReplyWriter {
     /** Size of that buffer. */
     private static final int GATHER_BYTES = 16 * 1024;
 
+    private static final int UNFLUSHED_DIVISOR = 48;
+
     private final Channel channel;
     private final ChannelPromise unobserved;
     private final LongAdder bytesOut;
     private final boolean encrypted;
+    private final long maxUnflushedBytes;
     private final MemoryBudget memory;
     private final Runnable whenDrained;
 
@@ -44,6 +47,7 @@ final class ReplyWriter {
 
     ReplyWriter(Channel channel, LongAdder bytesOut, MemoryBudget memory, Runnable whenDrained) {
         this.memory = memory;
+        this.maxUnflushedBytes = memory.buffers().totalBytes() / UNFLUSHED_DIVISOR;
         this.whenDrained = whenDrained;
         this.channel = channel;
         this.unobserved = channel.voidPromise();
@@ -115,6 +119,13 @@ final class ReplyWriter {
             pass();
             FileChannel file = encrypted ? null : slice.fileChannel();
             write(file == null ? new RecordsStream(slice) : new RecordsRegion(slice, file));
+        }
+    }
+
+    /** Buffers count only once they are flushed, so pipelined requests must not pile up many. */
+    void flushIfLarge() {
+        if (writtenBytes > maxUnflushedBytes) {
+            flush();
         }
     }
 

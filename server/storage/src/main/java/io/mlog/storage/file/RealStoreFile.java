@@ -10,6 +10,11 @@ import java.nio.file.Path;
 
 /** One file of {@link RealFileStore}. */
 final class RealStoreFile implements StoreFile {
+    /**
+     * The JDK copies a heap buffer through a direct one of the same size, which no share counts.
+     */
+    private static final int MAX_HEAP_PIECE_BYTES = 1 << 20;
+
     private final Path path;
     private final FileChannel channel;
 
@@ -28,7 +33,10 @@ final class RealStoreFile implements StoreFile {
         long at = position;
         try {
             while (source.hasRemaining()) {
-                at += channel.write(source, at);
+                int start = source.position();
+                int count = channel.write(nextPiece(source), at);
+                source.position(start + count);
+                at += count;
             }
         } catch (IOException e) {
             throw named(path, source.remaining(), e);
@@ -39,13 +47,21 @@ final class RealStoreFile implements StoreFile {
     public int read(ByteBuffer target, long position) throws IOException {
         int total = 0;
         while (target.hasRemaining()) {
-            int count = channel.read(target, position + total);
+            int start = target.position();
+            int count = channel.read(nextPiece(target), position + total);
             if (count < 0) {
                 return total;
             }
+            target.position(start + count);
             total += count;
         }
         return total;
+    }
+
+    private static ByteBuffer nextPiece(ByteBuffer buffer) {
+        return buffer.isDirect() || buffer.remaining() <= MAX_HEAP_PIECE_BYTES
+                ? buffer
+                : buffer.slice(buffer.position(), MAX_HEAP_PIECE_BYTES);
     }
 
     @Override

@@ -104,6 +104,26 @@ class SmallContainerTest {
     }
 
     @Test
+    void aLargeRecordOnTheHeapIsWrittenWithoutACopyOutsideIt() throws Exception {
+        assertThat(LargeWrite.ofJson("large", 50 * MB).sendJson(broker.rpcPort()))
+                .contains("ProduceResponse");
+    }
+
+    @Test
+    void manyUnfinishedRequestsThatEndTogetherExhaustNothing() throws Exception {
+        byte[] beginning = ByteBuffer.allocate(100_000).putInt(MB).put((byte) '{').array();
+        for (int i = 0; i < 1_500; i++) {
+            connect().send(beginning);
+        }
+        broker.process().signal("STOP");
+        closeIdle();
+        broker.process().signal("CONT");
+
+        assertThat(LargeWrite.ofKafka("large", MB).sendKafka(broker.rpcPort())).isZero();
+        assertThat(broker.http("/metrics").body()).contains("reason=\"no_memory\"} 0");
+    }
+
+    @Test
     void aRequestThatCanNeverFitIsRejectedWithTheLimit() throws Exception {
         RawConnection connection = connect();
         byte[] start = "{\"id\":7,\"type\":\"Produce\",\"value\":\"".getBytes(US_ASCII);

@@ -42,6 +42,7 @@ class WorkMemoryTest {
         broker =
                 BrokerProcess.in(folder.resolve("data"))
                         .environment("MLOG_HEAP", "256m")
+                        .jvmOptions("-XX:MaxRAM=4g")
                         .flag("--compaction-check-interval-ms", "100");
         broker.start();
     }

@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
  */
 record ProcessMemory(long limitBytes, long heapBytes) {
     /** Classes, compiled code, threads, and the fixed buffers of the journal and of uploads. */
-    static final long JVM_BYTES = 144L << 20;
+    static final long JVM_BYTES = 152L << 20;
 
-    /** The collector's tables and its spare space take this part of the heap's size. */
-    private static final int COLLECTOR_DIVISOR = 16;
+    /** The collector's tables take up to this part of the heap's size. */
+    private static final int COLLECTOR_DIVISOR = 32;
 
     private static final Pattern MAX_RAM = Pattern.compile("-XX:MaxRAM=(\\d{1,18})([kKmMgGtT]?)");
     private static final Pattern MACHINE = Pattern.compile("MemTotal: +(\\d{1,18}) (k)");
@@ -32,8 +32,7 @@ record ProcessMemory(long limitBytes, long heapBytes) {
     private static final Pattern CGROUP_LIMIT = Pattern.compile("^(\\d{1,18})()$");
 
     static ProcessMemory now() {
-        return new ProcessMemory(
-                limitBytes(Path.of("/"), System.getenv()), Runtime.getRuntime().maxMemory());
+        return new ProcessMemory(limitBytes(Path.of("/"), System.getenv()), maxHeapBytes());
     }
 
     /**
@@ -70,6 +69,11 @@ record ProcessMemory(long limitBytes, long heapBytes) {
         return limitBytes - heapBytes - heapBytes / COLLECTOR_DIVISOR - JVM_BYTES;
     }
 
+    /** Whether there is no room for buffers that an allocator keeps after their use. */
+    boolean isTight() {
+        return offHeapBytes() < 4 * BufferMemory.MIN_BYTES;
+    }
+
     /** Present if the smallest buffers do not fit. */
     Optional<String> warning() {
         long missingBytes = BufferMemory.MIN_BYTES - offHeapBytes();
@@ -92,7 +96,7 @@ record ProcessMemory(long limitBytes, long heapBytes) {
      */
     void limitNettysPool() {
         long multiple = Math.max(1, offHeapBytes() / BufferMemory.MIN_BYTES);
-        if (multiple < 4) {
+        if (isTight()) {
             System.getProperties().putIfAbsent("io.netty.allocator.lowMemory", "true");
         }
         if (multiple < Runtime.getRuntime().availableProcessors()) {
@@ -101,6 +105,14 @@ record ProcessMemory(long limitBytes, long heapBytes) {
                             "io.netty.allocator.chunkReuseQueueCapacity",
                             Long.toString(2 * multiple));
         }
+    }
+
+    /**
+     * The serial collector does not report a thirtieth of its heap. G1 needs as much for larger
+     * tables.
+     */
+    private static long maxHeapBytes() {
+        return (Runtime.getRuntime().maxMemory() / 29 * 30) >> 20 << 20;
     }
 
     /** The pattern's groups are a number and its unit. */

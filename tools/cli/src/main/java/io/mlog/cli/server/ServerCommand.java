@@ -125,6 +125,9 @@ public final class ServerCommand implements Callable<Integer> {
                         BrokerServer.startWithFrontends(
                                 config, frontends(), memory.offHeapBytes());
                 ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
+            if (memory.isTight()) {
+                broker.buffers().beforeLargeUse(() -> NativeHeap.trim());
+            }
             broker.onConfig(now -> LogSetup.change(now.logLevel()));
             System.out.print(
                     StartScreen.text(

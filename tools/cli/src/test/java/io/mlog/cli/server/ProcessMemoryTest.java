@@ -45,7 +45,7 @@ class ProcessMemoryTest {
     @Test
     void aHeapThatLeavesTooLittleGetsAWarningWithOneThatFits() {
         assertThat(new ProcessMemory(512 << 20, 400 << 20).warning().orElseThrow())
-                .contains("need 665 MiB", "has 512 MiB", "MLOG_HEAP=256m");
+                .contains("need 661 MiB", "has 512 MiB", "MLOG_HEAP=256m");
         assertThat(new ProcessMemory(512 << 20, 256 << 20).warning()).isEmpty();
         assertThat(new ProcessMemory(256 << 20, 128 << 20).warning().orElseThrow())
                 .endsWith("add memory");
