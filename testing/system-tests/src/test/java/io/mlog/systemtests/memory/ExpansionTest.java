@@ -49,10 +49,10 @@ final class ExpansionTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PASSWORD = "a password for HTTP";
 
-    /** An array of this many symbols of 500 characters is almost 4 MiB of JSON. */
+    /** An array of this many names of 500 characters is almost 4 MiB of JSON. */
     private static final int SYMBOLS = 8192;
 
-    private static final String SYMBOL = "S".repeat(500);
+    private static final String SYMBOL = "S".repeat(499);
 
     private static BrokerProcess broker;
     private static SecureFiles files;
@@ -225,7 +225,7 @@ final class ExpansionTest {
             CompletableFuture<?>[] slow =
                     Stream.of(a, b, c, d)
                             .map(client ->
-                                    produce(client, "costly", Scale.of(8, 100), costly, text)
+                                    produce(client, "costly", Scale.of(12, 100), costly, text)
                                             .exceptionally(_ -> null))
                             .toArray(CompletableFuture<?>[]::new);
             CompletableFuture.anyOf(slow).join();
@@ -234,7 +234,7 @@ final class ExpansionTest {
             produce(admin, "cheap", 1, cheap, large).join();
             expect(200, subjects);
 
-            assertThat(CompletableFuture.allOf(slow)).isNotDone();
+            assertThat(slow).filteredOn(each -> !each.isDone()).hasSizeGreaterThan(1);
             CompletableFuture.allOf(slow).join();
         }
     }
@@ -249,22 +249,24 @@ final class ExpansionTest {
 
     /** Creates a topic with 50 records that each decode to almost 4 MiB. */
     private static void expanding(String topic, String format) throws IOException {
+
+        // One letter outside Latin-1 doubles the heap of a string.
         boolean avro = format.equals("AVRO");
         int id =
                 topic(
                         topic,
                         format,
                         avro
-                                ? "{'type':'array','items':{'type':'enum','name':'E','symbols':['"
+                                ? "{'type':'array','items':{'type':'record','name':'R','fields':[{'type':'null','name':'"
                                         + SYMBOL
-                                        + "']}}"
+                                        + "Ж'}]}}"
                                 : "syntax = 'proto3'; message M { repeated E e = 1; } enum E { "
                                         + SYMBOL
                                         + " = 0; }");
-        // The length of the array, followed by a zero for each symbol; Avro ends with another zero.
+        // The length of the array. Avro's elements have no bytes, and Protobuf's are zeros.
         byte[] payload =
                 avro
-                        ? Arrays.copyOf(new byte[] {-128, -128, 1}, 4 + SYMBOLS)
+                        ? new byte[] {-128, -128, 1, 0}
                         : Arrays.copyOf(new byte[] {0, 10, -128, 64}, 4 + SYMBOLS);
         produce(admin, topic, 50, id, payload).join();
     }
@@ -293,7 +295,7 @@ final class ExpansionTest {
                 .produce(
                         new TopicPartition(topic, 0),
                         Collections.nCopies(count, new NewRecord(null, value, List.of())),
-                        Acks.ALL);
+                        topic.equals("cheap") ? Acks.LEADER : Acks.ALL);
     }
 
     private static AdminClient connect() {
