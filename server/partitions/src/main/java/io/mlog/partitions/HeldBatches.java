@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * thread at a time works on a line.
  */
 final class HeldBatches {
+    private static final int BUDGET_DIVISOR = 10;
+
     /** Of all partitions, if the budget has it; a producer without room sends its batch again. */
     static final int MOST_BYTES = 32 << 20;
 
@@ -37,7 +39,7 @@ final class HeldBatches {
 
     HeldBatches(MemoryBudget memory) {
         this.memory = memory;
-        this.mostBytes = Math.min(MOST_BYTES, memory.totalBytes() / 10);
+        this.mostBytes = Math.min(MOST_BYTES, memory.totalBytes() / BUDGET_DIVISOR);
     }
 
     /**

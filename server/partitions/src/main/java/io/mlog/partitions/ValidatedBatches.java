@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread; the monitor guards the lines and is not held while a batch is checked or appended.
  */
 final class ValidatedBatches {
+    private static final int BUDGET_DIVISOR = 20;
+
     private final MemoryBudget memory;
     private final long maxBytes;
     private final ValueValidation validation;
@@ -61,7 +63,7 @@ final class ValidatedBatches {
     ValidatedBatches(ValueValidation validation, MemoryBudget memory) {
         this.validation = validation;
         this.memory = memory;
-        this.maxBytes = memory.totalBytes() / 20;
+        this.maxBytes = memory.totalBytes() / BUDGET_DIVISOR;
     }
 
     /** The buffer is used only during the call. */

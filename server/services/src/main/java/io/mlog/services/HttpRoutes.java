@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  * @param handler called for each admitted request, so that it can create the handler on first use
  */
 public record HttpRoutes(Api api, Supplier<? extends Handler> handler) {
+    private static final int DEFAULT_MAX_BODY_BYTES = 2 << 20;
 
     /** What the broker must know about the routes without their handler. Immutable. */
     public interface Api {
@@ -36,7 +37,7 @@ public record HttpRoutes(Api api, Supplier<? extends Handler> handler) {
 
         /** Larger bodies get status 413. */
         default int maxBodyBytes() {
-            return 2 << 20;
+            return DEFAULT_MAX_BODY_BYTES;
         }
 
         /** The media types of bodies, in lower case; empty to accept all. */

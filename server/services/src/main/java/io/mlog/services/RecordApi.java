@@ -8,6 +8,8 @@ import java.util.Map;
  * Declares the HTTP routes that produce and consume records. {@link Frontends} has their handler.
  */
 public final class RecordApi implements HttpRoutes.Api {
+    private static final int MAX_BODY_BYTES = 8 << 20;
+
     /** The content type of errors (RFC 9457). */
     public static final String PROBLEM_TYPE = "application/problem+json";
 
@@ -26,7 +28,7 @@ public final class RecordApi implements HttpRoutes.Api {
 
     @Override
     public int maxBodyBytes() {
-        return 8 << 20;
+        return MAX_BODY_BYTES;
     }
 
     /**

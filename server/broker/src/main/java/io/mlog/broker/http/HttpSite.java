@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  * and the memory. Knows no sockets; any thread.
  */
 public final class HttpSite {
+    /** The part of the share for requests that HTTP bodies may use. */
+    private static final int BODIES_PERCENT = 50;
+
     /** The parts of a broker that are available once it is ready. */
     public record Services(TopicService topics, RecordService records, BrokerService broker) {}
 
@@ -78,7 +81,7 @@ public final class HttpSite {
         this.logins = new HttpLogins(security, config.node().nodeId());
         this.access = new HttpAccess(security, hosts, logins, readiness, mode);
         this.router = new Router(hosts, apis);
-        this.bodies = new MemoryQueue(memory, MemoryKind.REQUEST_BUFFERS, 50);
+        this.bodies = new MemoryQueue(memory, MemoryKind.REQUEST_BUFFERS, BODIES_PERCENT);
         this.unauthenticatedBodies = new MemoryQueue(memory, MemoryKind.REQUEST_BUFFERS, 5);
         this.unread = new UnreadResponses(memory);
         RecordApi records = new RecordApi();

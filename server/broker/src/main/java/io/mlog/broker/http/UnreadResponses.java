@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * depend. Any thread.
  */
 final class UnreadResponses {
+    private static final int SCARCE_DIVISOR = 2;
+
     /** A response of this size fits into the socket's buffer. */
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -30,7 +32,7 @@ final class UnreadResponses {
 
     /** Whether reading records must pause, and clients that do not read are disconnected. */
     boolean isScarce() {
-        return bytes.get() > shareBytes / 2;
+        return bytes.get() > shareBytes / SCARCE_DIVISOR;
     }
 
     /** Whether a response that is already computed may be queued. */

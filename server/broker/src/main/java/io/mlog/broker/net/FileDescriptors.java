@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param inUse descriptors that were open before the broker started, mostly jars
  */
 public record FileDescriptors(int limit, int inUse) {
+    private static final int CONNECTION_QUARTERS = 3;
+
     private static final int LEAST_RESERVE = 80;
     private static final int MOST_RESERVE = 2048;
 
@@ -37,7 +39,8 @@ public record FileDescriptors(int limit, int inUse) {
      * because a connection beyond the limit is closed, whereas a file is only opened later.
      */
     public int forConnections(int maxConnections) {
-        return Math.min(maxConnections, Math.max(LEAST_SHARE, available() / 4 * 3));
+        return Math.min(
+                maxConnections, Math.max(LEAST_SHARE, available() / 4 * CONNECTION_QUARTERS));
     }
 
     /** Most open segment files, given {@code max-connections}. */

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Owner: the connection's event loop.
  */
 final class ReplyWriter {
+    /** Memory is short above this fraction of the share for responses. */
+    private static final double SHORT_ABOVE = 0.75;
+
     /** Pieces up to this size are copied into the shared buffer. */
     static final int SMALL_BYTES = 8 * 1024;
 
@@ -57,7 +60,7 @@ final class ReplyWriter {
 
     /** Whether unread responses take so much that no large ones should be added. */
     static boolean isShort(MemoryBudget memory) {
-        return memory.isAbove(MemoryKind.RESPONSE_BUFFERS, 0.75);
+        return memory.isAbove(MemoryKind.RESPONSE_BUFFERS, SHORT_ABOVE);
     }
 
     /** Whether the peer has to read its responses before it may ask for more. */

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * when that memory is needed.
  */
 public final class FetchSessions {
+    private static final int MAX_SESSIONS = 1_000;
+    private static final int MAX_PARTITIONS_OF_ONE = 10_000;
+
     private static final int NEW = 0;
     private static final int CLOSED = -1;
 
@@ -62,7 +65,7 @@ public final class FetchSessions {
         /** Kafka's 1,000 sessions and 2 minutes, and as many partitions as fit into the memory. */
         public static Limits within(long heapBytes) {
             int partitions = (int) Math.min(Integer.MAX_VALUE / 2, heapBytes / PARTITION_BYTES);
-            return new Limits(1_000, partitions, 10_000, 120_000);
+            return new Limits(MAX_SESSIONS, partitions, MAX_PARTITIONS_OF_ONE, 120_000);
         }
     }
 

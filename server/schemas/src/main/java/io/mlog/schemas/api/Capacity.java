@@ -19,6 +19,8 @@ import java.util.function.Supplier;
  * {@link UserParts}. Owned by the registry's thread.
  */
 public final class Capacity {
+    private static final int RESERVE_DIVISOR = 8;
+
     /** Of those that have a schema. */
     private static final int MAX_CONTEXTS = 500;
 
@@ -94,7 +96,8 @@ public final class Capacity {
         long bytes = counted(growth);
         long free = limit - counted(used);
         if (state.isPartial()
-                || (bytes > free && !byteParts.admits(principal, bytes, free + limit / 8))) {
+                || (bytes > free
+                        && !byteParts.admits(principal, bytes, free + limit / RESERVE_DIVISOR))) {
             throw rejection(
                     principal,
                     MemoryBudget.rejection(MemoryKind.SCHEMAS, what, limit)

@@ -24,6 +24,9 @@ import java.util.function.LongSupplier;
  * format's library is loaded by its first schema. Owned by the registry's thread.
  */
 public final class ParsedSchemas {
+    /** A new schema may take this fraction of the share when it is parsed. */
+    private static final int NEW_SCHEMA_DIVISOR = 2;
+
     /** What a parser may hold for each byte of text until it returns. */
     private static final int WORK_PER_BYTE = 30;
 
@@ -102,7 +105,7 @@ public final class ParsedSchemas {
     /** Parses a new schema, which every broker must have room for. */
     public ParsedSchema ofNew(String context, SchemaText content) {
         ParsedSchema parsed = parse(context, content);
-        requireRoom(parsed, memory.admissionBytes(MemoryKind.SCHEMAS) / 2);
+        requireRoom(parsed, memory.admissionBytes(MemoryKind.SCHEMAS) / NEW_SCHEMA_DIVISOR);
         return parsed;
     }
 
