@@ -148,7 +148,7 @@ final class CodeFigures {
             Class<?> type = classNamed("ProcessMemory");
             Object process =
                     opened(type.getDeclaredConstructor(long.class, long.class))
-                            .newInstance(512L << 20, SMALL_HEAP_BYTES);
+                            .newInstance(512L << 20, 256L << 20);
             long offHeapBytes =
                     (long) opened(type.getDeclaredMethod("offHeapBytes")).invoke(process);
             return new MemoryBudget(

@@ -49,6 +49,11 @@ final class LimitsPageTest {
     }
 
     @Test
+    void theRegistrysLimitsHaveTheFiguresOfTheCode() throws IOException {
+        check(LIMITS.resolveSibling("schema-registry.md"), "## Limits\n\n(\\|.*\n)+");
+    }
+
+    @Test
     void everyKindOfMemoryHasARow() throws IOException {
         assertThat(Files.readString(LIMITS))
                 .contains(
