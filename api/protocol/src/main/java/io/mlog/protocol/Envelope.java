@@ -3,7 +3,9 @@ package io.mlog.protocol;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -77,7 +79,7 @@ final class Envelope implements AutoCloseable {
         } catch (JsonProcessingException e) {
             throw in.notJson(e);
         } catch (IOException e) {
-            throw new IllegalStateException("reading from an array cannot fail", e);
+            throw notUtf8();
         }
     }
 
@@ -89,9 +91,16 @@ final class Envelope implements AutoCloseable {
     private static JsonParser parser(byte[] array, int offset, int length) {
         try {
             return Json.parser(array, offset, length);
+        } catch (CharConversionException unknownEncoding) {
+            return parser(array, offset, 0); // The scan rejects an empty payload.
         } catch (IOException e) {
             throw new IllegalStateException("a parser of an array reads nothing yet", e);
         }
+    }
+
+    /** Reading from an array fails only if the parser has taken it for UTF-32. */
+    private static MlogException notUtf8() {
+        return new MlogException(ErrorCode.INVALID_REQUEST, "a payload must be JSON in UTF-8");
     }
 
     private static void closeQuietly(JsonParser parser) {
@@ -115,7 +124,7 @@ final class Envelope implements AutoCloseable {
         } catch (JsonProcessingException e) {
             return Optional.of(new JsonReader(parser).notJson(e));
         } catch (IOException e) {
-            throw new IllegalStateException("reading from an array cannot fail", e);
+            return Optional.of(notUtf8());
         }
     }
 

@@ -3,6 +3,7 @@ package io.mlog.protocol;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +36,11 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
      * @throws MlogException INVALID_REQUEST, naming the invalid field or position
      */
     public static Optional<RecordLine> read(Bytes line) {
+        if (isUtf16(line)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the line is encoded in UTF-16: convert the input to UTF-8");
+        }
         try {
             return read(line, false);
         } catch (IOException e) {
@@ -45,9 +51,6 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
     private static Optional<RecordLine> read(Bytes line, boolean large) throws IOException {
         try (JsonParser parser = Json.parser(line, large)) {
             JsonReader in = new JsonReader(parser);
-            if (isUtf16(line)) {
-                throw in.refuse("the line is encoded in UTF-16: convert the input to UTF-8");
-            }
             try {
                 return parser.nextToken() == null ? Optional.empty() : Optional.of(read(in));
             } catch (JsonProcessingException e) {
