@@ -33,6 +33,21 @@ import java.util.stream.Stream;
 final class Hosts implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
+    /**
+     * A new mount namespace inherits the disks that other tests have mounted in their temporary
+     * directories. It detaches its private copies, so that those tests can release their disks.
+     */
+    private static final String SETUP =
+            """
+            cut -d' ' -f2 /proc/self/mounts | grep '/junit-[0-9]*/' | tac |
+              xargs -r umount --lazy --no-mtab --no-canonicalize || true
+            hostname unlisted
+            mount --bind "$0" /etc/hosts
+            ip link set lo up
+            echo ready
+            read line
+            """;
+
     private final Deque<Child> processes = new ArrayDeque<>();
     private final Map<String, String> names = new TreeMap<>();
     private final Set<Integer> networks = new HashSet<>();
@@ -64,7 +79,7 @@ final class Hosts implements AutoCloseable {
                                 "--uts",
                                 "sh",
                                 "-ec",
-                                "hostname unlisted; mount --bind \"$0\" /etc/hosts; ip link set lo up; echo ready; read line",
+                                SETUP,
                                 hostsFile.toString()));
         processes.push(holder);
         Await.until(LIMIT, "a new host", () -> holder.out().text().contains("ready"));

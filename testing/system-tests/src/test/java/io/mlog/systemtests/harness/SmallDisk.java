@@ -44,7 +44,8 @@ public final class SmallDisk implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            Commands.run(LIMIT, Launch.of("umount", root.toString())).ok();
+            // A loop device can still hold an image here: the kernel releases it asynchronously.
+            Commands.run(LIMIT, Launch.of("umount", "--lazy", root.toString())).ok();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted before " + root + " was unmounted", e);

@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.Launch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,6 +61,8 @@ final class CutDisks implements Closeable {
         while (done < cut.done()) {
             advance();
         }
+        // The previous image may still belong to a loop device, which a mount would reuse.
+        Files.deleteIfExists(image);
         Commands.run(
                         LIMIT,
                         Launch.of("cp", "--sparse=always", "--reflink=auto")
