@@ -165,7 +165,7 @@ final class FetchSessionsTest {
     void aChangedLogStartAndANearerReplicaAreNews() {
         FetchSession session = new FetchSession(1, false);
         session.update(PartitionFetchRequest.of(wants(1)), List.of());
-        session.told(session.first(), List.of(entry(10, 0)));
+        session.told(session.first(), session.due(), List.of(entry(10, 0)));
 
         assertThat(news(session, entry(10, 0))).isFalse();
         assertThat(news(session, entry(10, 4))).isTrue();
@@ -175,7 +175,8 @@ final class FetchSessionsTest {
     }
 
     private static boolean news(FetchSession session, PartitionData entry) {
-        return session.told(session.next(), List.of(entry)).orElseThrow().get(0);
+        session.update(PartitionFetchRequest.of(wants(1)), List.of());
+        return session.told(session.next(), session.due(), List.of(entry)).orElseThrow().get(0);
     }
 
     private static PartitionData entry(long highWatermark, long logStart) {

@@ -3,18 +3,18 @@ package io.mlog.partitions;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.Isolation;
+import io.mlog.services.FetchMarks;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.Timer;
 import io.mlog.services.UserParts;
 import io.mlog.services.WaitingFetch;
+import io.mlog.services.WatchedPartition;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,15 +22,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One fetch over several partitions: reads them, and when that yields too little waits until any of
- * them advances (Kafka: the fetch purgatory). Guarded by its own monitor, which is held while it
- * calls partitions; partitions never call it under their locks. The answer is delivered outside the
- * monitor.
+ * them advances (Kafka: the fetch purgatory). A partition that had nothing is read again only after
+ * it was marked. Guarded by its own monitor, which is held while it calls partitions; partitions
+ * never call it under their locks. The answer is delivered outside the monitor.
  */
-final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait {
+final class FetchOperation implements WaitingFetch {
     private static final Logger LOG = LoggerFactory.getLogger(FetchOperation.class);
 
     /**
-     * Most partitions with records to read for which the check of {@link #isAtHand} asks the log.
+     * Most partitions with records to read for which the check of {@link #areRecordsAtHand} asks
+     * the log.
      */
     private static final int MOST_ASKED = 64;
 
@@ -53,32 +54,25 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
     private final HostedPartitions partitions;
     private final MemoryBudget memory;
     private final UserParts reserve;
+    private final Timer timer;
+    private final Executor scans;
     private final FetchCommand command;
     private final Consumer<List<PartitionFetched>> answer;
 
-    /** The reader of each partition in the last read; null for a partition that is not hosted. */
-    private final @Nullable ReplicaReader[] readers;
+    private final List<FetchedPart> parts;
 
-    /** The change number of each partition before it was read. */
-    private final long[] seen;
+    /** Null while a fetch without a session has not had to wait. */
+    private FetchMarks.@Nullable Visit visit;
 
     private Timer.@Nullable Cancellable timeout;
-    private @Nullable Timer timer;
     private Phase phase = Phase.WAITING;
 
-    /** The index of the partition that is being read. */
-    private int reading;
+    /** The phase in which all pending downloads were last looked at. */
+    private Phase downloadsChecked = Phase.WAITING;
 
-    /** The partitions of the last read that wait for a download; null until the first one does. */
-    private @Nullable BitSet downloading;
+    /** The number of parts, from the first, whose aborted transactions were found or loaded. */
+    private int prepared;
 
-    /** The number of errors in the last read that a later download may end. */
-    private int remoteFailures;
-
-    /** The bytes of the last read in results that have only gaps. They do not end the wait. */
-    private int gapBytes;
-
-    private boolean watching;
     private boolean finished;
     private long countedBytes;
     private @Nullable Runnable releaseReserve;
@@ -90,90 +84,67 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         OVER
     }
 
+    private enum Next {
+        WAIT,
+        LOAD,
+        RESPOND
+    }
+
+    /** A fetch that runs on {@code scans} when it may have to wait for the disk. */
     FetchOperation(
             HostedPartitions partitions,
             MemoryBudget memory,
             UserParts reserve,
+            Timer timer,
+            Executor scans,
             FetchCommand command,
             Consumer<List<PartitionFetched>> answer) {
         this.partitions = partitions;
         this.memory = memory;
         this.reserve = reserve;
+        this.timer = timer;
+        this.scans = scans;
         this.command = command;
         this.answer = answer;
-        this.readers = new ReplicaReader[command.partitions().size()];
-        this.seen = new long[command.partitions().size()];
+        this.visit = command.visit();
+        this.parts = new ArrayList<>(command.partitions().size());
+        for (PartitionFetch wanted : command.partitions()) {
+            parts.add(new FetchedPart(wanted, command, partitions));
+        }
+    }
+
+    void start() {
+        phase = command.maxWaitMs() <= 0 ? Phase.DOWNLOADING : Phase.WAITING;
+        if (areRecordsAtHand()) {
+            attempt(phase, false);
+        } else {
+            loadElsewhere();
+        }
     }
 
     /**
      * Whether the read would probably not wait for the disk. Does not block; a very large fetch
      * counts as not at hand, since the check would take long, too.
      */
-    boolean isAtHand() {
+    private boolean areRecordsAtHand() {
         int asked = 0;
-        for (PartitionFetch wanted : command.partitions()) {
-            Partition partition = partitions.find(wanted.partition());
-            if (partition != null && lacksTransactions(partition, wanted)) {
-                return false;
-            }
-            if (partition == null || wanted.offset() >= partition.log().logEndOffset()) {
-                continue;
-            }
-            int maxBytes = Math.min(command.maxBytes(), wanted.maxBytes());
-            if (++asked > MOST_ASKED
-                    || wanted.offset() < partition.log().logStartOffset()
-                    || !partition.log().isAtHand(wanted.offset(), maxBytes)) {
+        for (FetchedPart part : parts) {
+            if (part.isBehind() && (++asked > MOST_ASKED || !part.areRecordsAtHand())) {
                 return false;
             }
         }
         return true;
     }
 
-    /**
-     * Also at the log's end: the thread that wakes this fetch must not wait for the disk either.
-     */
-    private boolean lacksTransactions(Partition partition, PartitionFetch wanted) {
-        return command.isolation() == Isolation.READ_COMMITTED
-                && !partition.reader().areTransactionsAtHand(wanted.offset());
-    }
-
-    void start(Timer timer) {
-        start(timer, false);
-    }
-
-    /** Like {@link #start}, but loads the found records into memory before it answers. Blocks. */
-    void startLoading(Timer timer) {
-        for (PartitionFetch wanted : command.partitions()) {
-            Partition partition = partitions.find(wanted.partition());
-            if (partition != null && lacksTransactions(partition, wanted)) {
-                partition.reader().loadTransactions(wanted.offset());
+    private void loadElsewhere() {
+        scans.execute(() -> {
+            List<FetchedPart> unprepared;
+            synchronized (this) {
+                unprepared = List.copyOf(parts.subList(prepared, parts.size()));
             }
-        }
-        start(timer, true);
-    }
-
-    private void start(Timer timer, boolean loading) {
-        synchronized (this) {
-            this.timer = timer;
-        }
-        attempt(command.maxWaitMs() <= 0 ? Phase.DOWNLOADING : Phase.WAITING, loading);
-    }
-
-    @Override
-    public void advanced() {
-        WakeUps.fetch(() -> attempt(Phase.WAITING, false));
-    }
-
-    @Override
-    public void missed(RemoteTier.Read read) {
-        if (read instanceof RemoteTier.Read.Failed) {
-            remoteFailures++;
-            return;
-        }
-        if (downloading == null) {
-            downloading = new BitSet();
-        }
-        downloading.set(reading);
+            unprepared.forEach(FetchedPart::loadTransactions);
+            attempt(Phase.WAITING, true);
+        });
     }
 
     @Override
@@ -183,70 +154,112 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         }
     }
 
-    private void attempt(Phase reached, boolean loading) {
-        List<PartitionFetched> found;
-        synchronized (this) {
-            if (reached.compareTo(phase) > 0) {
-                phase = reached;
-                timeout = null;
-            }
-            do {
-                if (finished) {
-                    return;
+    /** With {@code mayBlock}, the found records are loaded into memory before the response. */
+    private void attempt(Phase reached, boolean mayBlock) {
+        switch (advance(reached, mayBlock)) {
+            case WAIT -> {}
+            case LOAD -> loadElsewhere();
+            case RESPOND -> {
+                List<PartitionFetched> found = new ArrayList<>(parts.size());
+                for (FetchedPart part : parts) {
+                    found.add(part.result());
                 }
-                found = read();
-                if (isOver(found) || !hasMemoryToWait()) {
-                    failDownloads(found);
-                    finish();
-                    break;
+                if (mayBlock) {
+                    found.forEach(FetchOperation::load);
                 }
-            } while (!watchAll(found));
-            if (!finished) {
-                timePhase();
-                return;
+                answer.accept(found);
             }
         }
-        if (loading) {
-            found.forEach(FetchOperation::load);
-        }
-        answer.accept(found);
     }
 
-    private boolean isOver(List<PartitionFetched> found) {
+    private synchronized Next advance(Phase reached, boolean mayBlock) {
+        if (reached.compareTo(phase) > 0) {
+            phase = reached;
+            timeout = null;
+            parts.forEach(FetchedPart::repeatDownload);
+        }
+        while (!finished) {
+            boolean mayWait = visit == null || visit.takeChanges(this::changed);
+            // Also at the log's end: the thread that wakes this fetch must not wait for the disk.
+            for (; prepared < parts.size(); prepared++) {
+                if (!mayBlock && parts.get(prepared).lacksTransactions()) {
+                    return Next.LOAD;
+                }
+            }
+            read();
+            boolean satisfied = isSatisfied();
+            if (!satisfied
+                    && downloadsChecked != phase
+                    && command.visit() != null
+                    && !hasRecords()) {
+                downloadsChecked = phase;
+                command.visit().markDownloads();
+                parts.forEach(FetchedPart::release);
+            } else if (satisfied || isOver() || !mayWait || !hasMemoryToWait()) {
+                settle();
+                finish();
+                return Next.RESPOND;
+            } else if (await()) {
+                timePhase();
+                break;
+            }
+        }
+        return Next.WAIT;
+    }
+
+    private void changed(PartitionFetch wanted, int index) {
+        if (index == parts.size()) {
+            parts.add(new FetchedPart(wanted, command, partitions));
+        } else {
+            parts.get(index).changed();
+        }
+    }
+
+    private void read() {
+        int left = command.maxBytes();
+        boolean first = true;
+        for (FetchedPart part : parts) {
+            if (!part.isSettled()) {
+                part.read(left, first);
+                first = first && part.recordBytes() == 0;
+                left = Math.max(0, left - part.result().records().sizeBytes());
+            }
+        }
+    }
+
+    private boolean isSatisfied() {
+        long bytes = 0;
+        for (FetchedPart part : parts) {
+            if (part.endsWait()) {
+                return true;
+            }
+            bytes += part.recordBytes();
+        }
+        return bytes >= Math.max(1, command.minBytes());
+    }
+
+    private boolean isOver() {
         return switch (phase) {
-            case WAITING -> satisfies(found);
-            case DOWNLOADING -> satisfies(found) || !hasOnlyDownloads(found);
+            case WAITING -> false;
+            case DOWNLOADING ->
+                    command.maxWaitMs() == FetchCommand.NO_WAIT
+                            || hasRecords()
+                            || parts.stream().noneMatch(FetchedPart::isDownloading);
             case OVER -> true;
         };
     }
 
-    private boolean hasOnlyDownloads(List<PartitionFetched> found) {
-        return command.maxWaitMs() != FetchCommand.NO_WAIT
-                && downloading != null
-                && !downloading.isEmpty()
-                && found.stream().allMatch(each -> each.records().sizeBytes() == 0);
+    private boolean hasRecords() {
+        return parts.stream().anyMatch(part -> part.result().records().sizeBytes() > 0);
     }
 
     private void timePhase() {
-        if (timeout == null && timer != null) {
+        if (timeout == null) {
             timeout =
                     phase == Phase.WAITING
                             ? timer.after(
                                     command.maxWaitMs(), () -> attempt(Phase.DOWNLOADING, false))
                             : timer.after(DOWNLOAD_WAIT_MS, () -> attempt(Phase.OVER, false));
-        }
-    }
-
-    private void failDownloads(List<PartitionFetched> found) {
-        if (downloading != null && phase == Phase.OVER) {
-            downloading.stream()
-                    .forEach(i ->
-                            found.set(
-                                    i,
-                                    Objects.requireNonNull(readers[i])
-                                            .remoteFailure(
-                                                    command.partitions().get(i).offset(),
-                                                    "its download has not finished; retry")));
         }
     }
 
@@ -260,76 +273,16 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         }
     }
 
-    private List<PartitionFetched> read() {
-        List<PartitionFetched> found = new ArrayList<>(command.partitions().size());
-        int left = command.maxBytes();
-        boolean first = true;
-        remoteFailures = 0;
-        gapBytes = 0;
-        if (downloading != null) {
-            downloading.clear();
-        }
-        for (PartitionFetch wanted : command.partitions()) {
-            Partition partition = partitions.find(wanted.partition());
-            ReplicaReader reader = partition == null ? null : partition.reader();
-            reading = found.size();
-            readers[found.size()] = reader;
-            seen[found.size()] = reader == null ? 0 : reader.changes();
-            int gapsBefore = gapBytes;
-            PartitionFetched next =
-                    reader == null
-                            ? partitions.absent(wanted.partition())
-                            : read(reader, wanted, Math.min(left, wanted.maxBytes()), first);
-            int bytes = next.records().sizeBytes();
-            first = first && bytes == gapBytes - gapsBefore;
-            left = Math.max(0, left - bytes);
-            found.add(next);
-        }
-        return found;
-    }
-
-    private PartitionFetched read(
-            ReplicaReader reader, PartitionFetch wanted, int maxBytes, boolean first) {
-        PartitionFetched fetched = reader.read(wanted, command, maxBytes, first, this);
-        if (command.gaps() == FetchCommand.Gaps.AS_STORED
-                || !GapSkipping.isOnlyGaps(fetched.records())) {
-            return fetched;
-        }
-        PartitionFetched after =
-                GapSkipping.skip(
-                        fetched,
-                        wanted,
-                        command,
-                        next -> reader.read(next, command, maxBytes, first, this));
-        if (GapSkipping.isOnlyGaps(after.records())) {
-            gapBytes += after.records().sizeBytes();
-        }
-        return after;
-    }
-
-    /**
-     * An error is returned at once, except one of the remote store: the client would repeat the
-     * fetch without a pause.
-     */
-    private boolean satisfies(List<PartitionFetched> found) {
-        long bytes = 0;
-        int errors = 0;
-        for (PartitionFetched each : found) {
-            errors += each.message() == null ? 0 : 1;
-            bytes += each.records().sizeBytes();
-        }
-        return errors > remoteFailures || bytes - gapBytes >= Math.max(1, command.minBytes());
-    }
-
     /**
      * An incremental fetch request of a few bytes can watch thousands of partitions, so the size of
      * a request does not bound its memory.
      */
     private boolean hasMemoryToWait() {
-        if (seen.length <= UNCOUNTED_PARTITIONS || countedBytes > 0) {
+        int size = visit == null ? parts.size() : visit.maxSize();
+        if (size <= UNCOUNTED_PARTITIONS || countedBytes > 0) {
             return true;
         }
-        long bytes = (long) WAITING_PARTITION_BYTES * seen.length;
+        long bytes = (long) WAITING_PARTITION_BYTES * size;
         MemoryKind kind = MemoryKind.WAITING_REQUESTS;
         if (!memory.addWithinShare(kind, bytes)) {
             releaseReserve =
@@ -344,17 +297,36 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         return true;
     }
 
-    /** Whether the operation now waits; false when a partition has advanced meanwhile. */
-    private boolean watchAll(List<PartitionFetched> found) {
-        found.forEach(each -> each.records().release());
-        watching = true;
-        for (int i = 0; i < seen.length; i++) {
-            ReplicaReader reader = readers[i];
-            if (reader == null || !reader.watch(this, seen[i])) {
-                return false;
+    /** Whether the operation now waits; false when a partition has changed meanwhile. */
+    private boolean await() {
+        if (visit == null) {
+            FetchMarks marks = new FetchMarks();
+            List<WatchedPartition> watched = new ArrayList<>(parts.size());
+            for (FetchedPart part : parts) {
+                watched.add(part.watcher(marks));
+            }
+            visit = marks.begin(watched, watched.size());
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).release();
+            parts.get(i).watch(visit.partition(i));
+        }
+        return visit.await(() -> WakeUps.fetch(() -> attempt(Phase.WAITING, false)));
+    }
+
+    /** Makes the results final, and tells the session which partitions its next fetch can skip. */
+    private void settle() {
+        if (phase == Phase.OVER) {
+            parts.forEach(FetchedPart::failDownload);
+        }
+        FetchMarks.Visit session = command.visit();
+        for (int i = 0; session != null && i < parts.size(); i++) {
+            FetchedPart part = parts.get(i);
+            if (part.isSettled()) {
+                part.watch(session.partition(i));
+                session.settle(i, part.isDownloading());
             }
         }
-        return true;
     }
 
     private void finish() {
@@ -365,11 +337,9 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         if (releaseReserve != null) {
             releaseReserve.run();
         }
-        // A reader that was replaced meanwhile has stopped, and has removed its waiting fetches.
-        for (int i = 0; watching && i < readers.length; i++) {
-            ReplicaReader reader = readers[i];
-            if (reader != null) {
-                reader.unwatch(this);
+        if (visit != null && command.visit() == null) {
+            for (int i = 0; i < parts.size(); i++) {
+                visit.partition(i).unwatch();
             }
         }
         if (timeout != null) {

@@ -51,7 +51,8 @@ final class GapSkipping {
                 : last;
     }
 
-    private static long limit(PartitionFetched fetched, FetchCommand command) {
+    /** The offset below which the command may read. */
+    static long limit(PartitionFetched fetched, FetchCommand command) {
         return command.isolation() == Isolation.READ_COMMITTED
                 ? fetched.lastStableOffset()
                 : fetched.highWatermark();

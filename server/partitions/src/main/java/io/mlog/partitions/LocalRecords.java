@@ -371,12 +371,9 @@ public final class LocalRecords implements RecordService {
     @Override
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
         FetchOperation operation =
-                new FetchOperation(partitions, memory, fetchReserve, command, done);
-        if (operation.isAtHand()) {
-            operation.start(timer);
-        } else {
-            elsewhere(() -> operation.startLoading(timer));
-        }
+                new FetchOperation(
+                        partitions, memory, fetchReserve, timer, this::elsewhere, command, done);
+        operation.start();
         return operation;
     }
 

@@ -13,6 +13,7 @@ import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionFetched;
+import io.mlog.services.PartitionWatchers;
 import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.storage.log.StableReader;
@@ -173,7 +174,12 @@ final class ReplicaReader implements FetchSource {
      * pass it to {@link #watch}.
      */
     long changes() {
-        return replica.changes();
+        return watchers().changes();
+    }
+
+    /** Takes no lock. */
+    PartitionWatchers watchers() {
+        return replica.watchers();
     }
 
     /**
@@ -186,7 +192,7 @@ final class ReplicaReader implements FetchSource {
     boolean watch(AdvanceListener fetch, long seen) {
         replica.lock();
         try {
-            boolean waits = replica.stopped() == null && replica.changes() == seen;
+            boolean waits = replica.stopped() == null && changes() == seen;
             if (waits) {
                 replica.consumers().add(fetch);
             }

@@ -9,6 +9,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.PartitionWatchers;
 import io.mlog.storage.log.PartitionLog;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -40,6 +41,7 @@ final class ReplicaState {
     private final Traffic traffic = new Traffic();
     private final TieredLog tiered = new TieredLog(this);
     private final FetchWaiters consumers = new FetchWaiters(actions);
+    private final PartitionWatchers watchers = new PartitionWatchers();
     private final HighWatermark highWatermark;
     private volatile Role role = LeaderlessReplica.FOR_METADATA;
     private volatile @Nullable Stopped stopped;
@@ -60,10 +62,8 @@ final class ReplicaState {
     /** Whether the high watermark was ever sent to others since this replica was opened. */
     private boolean everTold;
 
-    /**
-     * Rises with every change that consumers may wait for, so that a waiting consumer misses none.
-     */
-    private volatile long changes;
+    /** The local log start offset for which consumers were last woken. */
+    private long announcedStart;
 
     /** Why the replica is not served any more. */
     record Stopped(ErrorCode error, String message) {}
@@ -86,6 +86,7 @@ final class ReplicaState {
         this.name = name;
         this.topicId = topicId;
         this.log = log;
+        this.announcedStart = log.logStartOffset();
         this.producers = producers;
         this.settings = settings;
         this.context = context;
@@ -140,7 +141,16 @@ final class ReplicaState {
 
     /** Releases the lock; deferred actions wait for {@link #runDeferred}. */
     void unlock() {
-        lock.unlock();
+        try {
+            // Retention, deletions and followers move the start. This one check covers them all.
+            long start = log.logStartOffset();
+            if (start != announcedStart) {
+                announcedStart = start;
+                wakeConsumers();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Runs {@code change} with the lock held, and afterwards the deferred actions. */
@@ -149,7 +159,7 @@ final class ReplicaState {
         try {
             change.run();
         } finally {
-            lock.unlock();
+            unlock();
         }
         actions.drain();
     }
@@ -193,7 +203,10 @@ final class ReplicaState {
     }
 
     void countedOn(boolean now) {
-        countedOn = now;
+        if (countedOn != now) {
+            countedOn = now;
+            wakeConsumers();
+        }
     }
 
     boolean allInSync() {
@@ -421,6 +434,8 @@ final class ReplicaState {
         stableEnd = stable;
         readableEnd = value;
         toldHighWatermark = told;
+        // A fetch that follows a producer's acknowledgement must find the mark.
+        watchers.mark();
         return true;
     }
 
@@ -437,19 +452,19 @@ final class ReplicaState {
         }
     }
 
-    /** Rises with every change that consumers may wait for. Any thread. */
-    long changes() {
-        return changes;
+    /** The fetches and sessions of consumers. Any thread. */
+    PartitionWatchers watchers() {
+        return watchers;
     }
 
-    /** The waiting fetches of consumers. */
+    /** The offset lookups of consumers that wait for the high watermark. */
     FetchWaiters consumers() {
         return consumers;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock only
     void wakeConsumers() {
-        changes++;
+        watchers.mark();
+        watchers.wake(actions::add);
         consumers.wakeAll();
     }
 

@@ -3,7 +3,9 @@ package io.mlog.services;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.FetchMarks.Visit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer's fetch.
@@ -18,6 +20,8 @@ import java.util.List;
  * @param partitions in the order in which they are to be served
  * @param gaps what a partition returns if its next batches have no records
  * @param principal the user for whom the memory of the wait counts
+ * @param visit this fetch within its session, whose other partitions are read once they change;
+ *     null without a session
  */
 public record FetchCommand(
         Isolation isolation,
@@ -27,7 +31,8 @@ public record FetchCommand(
         int maxBytes,
         List<PartitionFetch> partitions,
         Gaps gaps,
-        String principal) {
+        String principal,
+        @Nullable Visit visit) {
     /** In place of an epoch: the client does not know it. */
     public static final int NO_EPOCH = -1;
 
@@ -48,6 +53,28 @@ public record FetchCommand(
         ALONE_AT_END,
         /** As {@link #ALONE_AT_END}, but gaps at the end of the log are not returned. */
         NEVER_ALONE
+    }
+
+    /** A fetch without a session. */
+    public FetchCommand(
+            Isolation isolation,
+            boolean allowFollower,
+            int maxWaitMs,
+            int minBytes,
+            int maxBytes,
+            List<PartitionFetch> partitions,
+            Gaps gaps,
+            String principal) {
+        this(
+                isolation,
+                allowFollower,
+                maxWaitMs,
+                minBytes,
+                maxBytes,
+                partitions,
+                gaps,
+                principal,
+                null);
     }
 
     /** A fetch that returns gap batches as they are stored. */

@@ -28,8 +28,9 @@ public interface RecordService {
 
     /**
      * Reads, waits as long as the command allows, and answers with one result for every partition,
-     * in the order of the command. {@code done} runs at most once (not at all when cancelled), on
-     * this thread or another (which must not be blocked), and then owns the slices.
+     * in the order of the command or of its {@linkplain FetchCommand#visit visit}. {@code done}
+     * runs at most once (not at all when cancelled), on this thread or another (which must not be
+     * blocked), and then owns the slices.
      */
     WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done);
 

@@ -18,6 +18,7 @@ import io.mlog.records.AbortedTransaction;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
+import io.mlog.services.FetchMarks;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.RecordService;
@@ -37,9 +38,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one Fetch while it is being built: every requested partition gets its entry at
- * once, refused or waiting for the record service, so that the answer has their order. Used by one
- * thread after the other. Owns the slices from {@link #fillAndSend} until the reply is passed on.
+ * The answer to one Fetch while it is being built: every visited partition gets its entry at once,
+ * refused or waiting for the record service, so that the answer has their order. Used by one thread
+ * after the other. Owns the slices from {@link #fillAndSend} until the reply is passed on.
  */
 final class FetchAnswer {
     /** kafka-python 2.0 uses version 4, and fails on batches without any record. */
@@ -59,10 +60,16 @@ final class FetchAnswer {
     private final Call call;
     private final FetchResponseData response = new FetchResponseData();
 
-    /** One entry for each requested partition. */
-    private final List<PartitionData> entries;
+    /** One entry for each visited partition. */
+    private final List<PartitionData> entries = new ArrayList<>();
 
     private final List<PartitionData> waiting = new ArrayList<>();
+
+    /** In a session, the partition of each entry. */
+    private final List<SessionPartition> visited = new ArrayList<>();
+
+    private FetchMarks.@Nullable Visit visit;
+    private byte isolationLevel;
 
     /** The topic that was allowed last: its partitions mostly follow each other. */
     private @Nullable String allowed;
@@ -74,7 +81,7 @@ final class FetchAnswer {
             BrokerAddresses addresses,
             Call call) {
         this.plan = plan;
-        this.entries = new ArrayList<>(plan.requests().size());
+
         this.topics = topics;
         this.nearby = nearby;
         this.addresses = addresses;
@@ -86,24 +93,14 @@ final class FetchAnswer {
      */
     FetchCommand command(FetchRequestData request, KafkaLimits limits) {
         MetadataImage image = topics.metadata();
-        List<PartitionFetch> wanted = new ArrayList<>(plan.requests().size());
-        for (PartitionFetchRequest asked : plan.requests()) {
-            PartitionData entry = entry(asked, request.isolationLevel());
-            entries.add(entry);
-            Optional<String> name = name(asked.key(), image);
-            if (name.isEmpty()) {
-                entry.setErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.kafkaCode());
-            } else if (!mayRead(name.get())) {
-                entry.setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.kafkaCode());
-            } else if (asked.key().partition() < 0) {
-                entry.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.kafkaCode());
-            } else {
-                PartitionFetch named = asked.named(name.get());
-                if (!sentAway(request.rackId(), named, entry)) {
-                    waiting.add(entry);
-                    wanted.add(named);
-                }
-            }
+        isolationLevel = request.isolationLevel();
+        List<PartitionFetch> wanted = new ArrayList<>();
+        switch (plan) {
+            case FetchPlan.Whole whole ->
+                    whole.requests()
+                            .forEach(asked -> admit(asked, request.rackId(), image, wanted));
+            case FetchPlan.InSession inSession ->
+                    begin(inSession.session(), request, image, wanted);
         }
         int mostBytes =
                 call.connection().throttle().fetchBytes(call.clientId(), limits.maxFetchBytes());
@@ -120,7 +117,57 @@ final class FetchAnswer {
                 call.version() < FIRST_WITH_LONE_GAPS
                         ? FetchCommand.Gaps.NEVER_ALONE
                         : FetchCommand.Gaps.ALONE_AT_END,
-                call.caller().principal());
+                call.caller().principal(),
+                visit);
+    }
+
+    private void begin(
+            FetchSession session,
+            FetchRequestData request,
+            MetadataImage image,
+            List<PartitionFetch> wanted) {
+        session.prepare(image, request, call);
+        visited.addAll(session.due());
+        List<SessionPartition> admitted = new ArrayList<>(visited.size());
+        for (SessionPartition each : visited) {
+            String topic = admit(each.asked(), request.rackId(), image, wanted);
+            each.admit(topic);
+            if (topic != null) {
+                admitted.add(each);
+            }
+        }
+        visit = session.begin(admitted);
+    }
+
+    /** Adds the partition's entry. Returns its topic's name if it is added to {@code wanted}. */
+    private @Nullable String admit(
+            PartitionFetchRequest asked,
+            String rack,
+            MetadataImage image,
+            List<PartitionFetch> wanted) {
+        PartitionData entry = entry(asked);
+        entries.add(entry);
+        Optional<String> name = name(asked.key(), image);
+        if (name.isEmpty()) {
+            entry.setErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.kafkaCode());
+        } else if (!mayRead(name.get())) {
+            entry.setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.kafkaCode());
+        } else if (asked.key().partition() < 0) {
+            entry.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.kafkaCode());
+        } else {
+            PartitionFetch named = asked.named(name.get());
+            if (!sentAway(rack, named, entry)) {
+                waiting.add(entry);
+                wanted.add(named);
+                return name.get();
+            }
+        }
+        return null;
+    }
+
+    /** Whether there is nothing to read, and no session's partition to wait for. */
+    boolean isComplete() {
+        return waiting.isEmpty() && (visit == null || !entries.isEmpty());
     }
 
     /** Fills the waiting entries, in the command's order, and answers. */
@@ -201,7 +248,7 @@ final class FetchAnswer {
                     case FetchPlan.Whole whole -> Optional.of(all());
                     case FetchPlan.InSession inSession -> {
                         response.setSessionId(inSession.session().id());
-                        yield inSession.session().told(inSession, entries);
+                        yield inSession.session().told(inSession, visited, entries);
                     }
                 };
         told.ifPresent(this::tell);
@@ -219,7 +266,11 @@ final class FetchAnswer {
         List<FetchableTopicResponse> topicEntries = new ArrayList<>();
         PartitionFetchRequest.@Nullable Key last = null;
         for (int i = told.nextSetBit(0); i >= 0; i = told.nextSetBit(i + 1)) {
-            PartitionFetchRequest.Key key = plan.requests().get(i).key();
+            PartitionFetchRequest.Key key =
+                    (plan instanceof FetchPlan.Whole whole
+                                    ? whole.requests().get(i)
+                                    : visited.get(i).asked())
+                            .key();
             if (last == null || !key.isOfSameTopic(last)) {
                 topicEntries.add(
                         new FetchableTopicResponse()
@@ -251,7 +302,7 @@ final class FetchAnswer {
                 : image.topic(TopicIds.of(key.topicId())).map(TopicImage::name);
     }
 
-    private static PartitionData entry(PartitionFetchRequest asked, byte isolationLevel) {
+    private PartitionData entry(PartitionFetchRequest asked) {
         return new PartitionData()
                 .setPartitionIndex(asked.key().partition())
                 .setHighWatermark(-1)
@@ -260,6 +311,12 @@ final class FetchAnswer {
     }
 
     private void fill(List<PartitionFetched> fetched) {
+        while (visit != null && waiting.size() < fetched.size()) {
+            SessionPartition changed = (SessionPartition) visit.partition(waiting.size());
+            visited.add(changed);
+            entries.add(entry(changed.asked()));
+            waiting.add(entries.getLast());
+        }
         if (fetched.size() != waiting.size()) {
             throw new IllegalStateException(
                     fetched.size() + " results for " + waiting.size() + " partitions");

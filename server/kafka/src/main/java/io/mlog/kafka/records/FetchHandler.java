@@ -78,7 +78,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private void serve(FetchPlan.Served plan, FetchRequestData request, Call call) {
         FetchAnswer answer = new FetchAnswer(plan, topics, nearby, addresses, call);
         FetchCommand command = answer.command(request, limits);
-        if (command.partitions().isEmpty()) {
+        if (answer.isComplete()) {
             answer.send();
             return;
         }

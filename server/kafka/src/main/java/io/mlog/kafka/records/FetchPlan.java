@@ -9,10 +9,7 @@ public sealed interface FetchPlan {
     record Refused(Errors error) implements FetchPlan {}
 
     /** The request is answered. */
-    sealed interface Served extends FetchPlan {
-        /** The partitions that the consumer wants now, in the order of serving. */
-        List<PartitionFetchRequest> requests();
-    }
+    sealed interface Served extends FetchPlan {}
 
     /** A request without a session: every partition is in the answer. */
     record Whole(List<PartitionFetchRequest> requests) implements Served {}
@@ -23,10 +20,5 @@ public sealed interface FetchPlan {
      * @param nextEpoch epoch of the next request
      * @param everything whether the answer also has partitions without news
      */
-    record InSession(
-            FetchSession session,
-            int nextEpoch,
-            List<PartitionFetchRequest> requests,
-            boolean everything)
-            implements Served {}
+    record InSession(FetchSession session, int nextEpoch, boolean everything) implements Served {}
 }

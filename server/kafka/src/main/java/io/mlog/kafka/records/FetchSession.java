@@ -1,58 +1,42 @@
 package io.mlog.kafka.records;
 
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.kafka.api.Call;
+import io.mlog.services.FetchMarks;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions that one consumer fetches repeatedly, and the last answer for each, so that
- * requests and answers carry only changes (KIP-227). Guarded by its own monitor: requests come on
- * the connection's event loop, answers from the thread that found records. {@link FetchSessions}
- * limits the number of partitions.
+ * requests and answers carry only changes (KIP-227). A request visits only the {@linkplain
+ * FetchMarks marked} partitions. Guarded by its own monitor: requests come on the connection's
+ * event loop, answers from the thread that found records. {@link FetchSessions} limits the number
+ * of partitions.
  */
 public final class FetchSession {
-    private static final long UNKNOWN = -1;
-    private static final int NO_REPLICA = -1;
+    private static final Comparator<SessionPartition> ORDER =
+            Comparator.comparingLong(each -> each.order);
 
     private final int id;
     private final boolean byTopicId;
-    private final LinkedHashMap<PartitionFetchRequest.Key, Partition> partitions =
-            new LinkedHashMap<>();
+    private final Map<PartitionFetchRequest.Key, SessionPartition> partitions = new HashMap<>();
+    private final FetchMarks marks = new FetchMarks();
     private int nextEpoch = 1;
+    private long lastOrder;
+    private @Nullable FetchConditions conditions;
 
-    /** The last request for a partition, and the last answer to the consumer. */
-    private static final class Partition {
-        private PartitionFetchRequest asked;
-        private long highWatermark = UNKNOWN;
-        private long lastStableOffset = UNKNOWN;
-        private long logStartOffset = UNKNOWN;
-
-        Partition(PartitionFetchRequest asked) {
-            this.asked = asked;
-        }
-
-        /** Whether an answer has something new for the consumer. */
-        boolean learns(PartitionData entry) {
-            boolean news =
-                    entry.records().sizeInBytes() > 0
-                            || entry.errorCode() != 0
-                            || entry.highWatermark() != highWatermark
-                            || entry.lastStableOffset() != lastStableOffset
-                            || entry.logStartOffset() != logStartOffset
-                            || entry.preferredReadReplica() != NO_REPLICA;
-            lastStableOffset = entry.lastStableOffset();
-            logStartOffset = entry.logStartOffset();
-            // The end of an error is news, whatever the high watermark is then.
-            highWatermark = entry.errorCode() == 0 ? entry.highWatermark() : UNKNOWN;
-            return news;
-        }
-    }
+    /** The fetch whose response has not been built yet. */
+    private FetchMarks.@Nullable Visit visit;
 
     /**
      * A session without partitions.
@@ -84,47 +68,82 @@ public final class FetchSession {
     /** The number of partitions that the session would have after {@link #update}. */
     synchronized int sizeWith(
             List<PartitionFetchRequest> changed, List<PartitionFetchRequest.Key> forgotten) {
-        if (forgotten.isEmpty()
-                && changed.stream().allMatch(asked -> partitions.containsKey(asked.key()))) {
-            return partitions.size();
+        Set<PartitionFetchRequest.Key> named = new HashSet<>();
+        int size = partitions.size();
+        for (PartitionFetchRequest.Key key : forgotten) {
+            size -= named.add(key) && partitions.containsKey(key) ? 1 : 0;
         }
-        Set<PartitionFetchRequest.Key> keys = new HashSet<>(partitions.keySet());
-        changed.forEach(asked -> keys.add(asked.key()));
-        forgotten.forEach(keys::remove);
-        return keys.size();
+        for (PartitionFetchRequest asked : changed) {
+            size += !partitions.containsKey(asked.key()) && named.add(asked.key()) ? 1 : 0;
+        }
+        return size;
     }
 
     /** Applies a request's changes. */
     public synchronized void update(
             List<PartitionFetchRequest> changed, List<PartitionFetchRequest.Key> forgotten) {
         for (PartitionFetchRequest asked : changed) {
-            Partition known = partitions.get(asked.key());
-            if (known == null) {
-                partitions.put(asked.key(), new Partition(asked));
-            } else {
-                known.asked = asked;
+            partitions
+                    .computeIfAbsent(
+                            asked.key(), _ -> new SessionPartition(marks, asked, ++lastOrder))
+                    .ask(asked);
+        }
+        for (PartitionFetchRequest.Key key : forgotten) {
+            SessionPartition removed = partitions.remove(key);
+            if (removed != null) {
+                removed.remove();
             }
         }
-        forgotten.forEach(partitions::remove);
     }
 
     /** The plan of the request that begins the session. */
     public synchronized FetchPlan.InSession first() {
-        return new FetchPlan.InSession(this, nextEpoch, requests(), true);
+        return new FetchPlan.InSession(this, nextEpoch, true);
     }
 
     /** The plan of a request with the right epoch. */
     public synchronized FetchPlan.InSession next() {
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
-        return new FetchPlan.InSession(this, nextEpoch, requests(), false);
+        return new FetchPlan.InSession(this, nextEpoch, false);
     }
 
-    private List<PartitionFetchRequest> requests() {
-        List<PartitionFetchRequest> requests = new ArrayList<>(partitions.size());
-        for (Partition partition : partitions.values()) {
-            requests.add(partition.asked);
+    /** Marks all partitions if their last results may not apply to this request. */
+    void prepare(MetadataImage image, FetchRequestData request, Call call) {
+        marks.interrupt();
+        synchronized (this) {
+            // An overtaken fetch has taken marks, but its results never reach the consumer.
+            if (visit != null || conditions == null || !conditions.match(image, request, call)) {
+                conditions = new FetchConditions(image, request, call);
+                partitions.values().forEach(SessionPartition::mark);
+            }
         }
-        return requests;
+    }
+
+    /** Has the next request visit all partitions. */
+    synchronized void expireResults() {
+        conditions = null;
+    }
+
+    /** Takes the marked partitions, in the order of serving. */
+    public synchronized List<SessionPartition> due() {
+        List<SessionPartition> due = new ArrayList<>();
+        marks.take().forEach(each -> due.add((SessionPartition) each));
+        due.sort(ORDER);
+        return due;
+    }
+
+    /** Begins to read the due partitions that were not rejected. */
+    synchronized FetchMarks.Visit begin(List<SessionPartition> admitted) {
+        visit = marks.begin(admitted, partitions.size());
+        return visit;
+    }
+
+    /** Stops watching the partitions. A waiting fetch responds, so no lock may be held. */
+    void close() {
+        marks.close();
+        synchronized (this) {
+            partitions.values().forEach(SessionPartition::unwatch);
+        }
     }
 
     /**
@@ -133,23 +152,26 @@ public final class FetchSession {
      * are sent move to the end of the order, so that every partition gets its turn when not all
      * fit.
      *
-     * @param entries one for each partition of the plan
+     * @param entries one for each visited partition
      */
     public synchronized Optional<BitSet> told(
-            FetchPlan.InSession plan, List<PartitionData> entries) {
+            FetchPlan.InSession plan, List<SessionPartition> visited, List<PartitionData> entries) {
         if (plan.nextEpoch() != nextEpoch) {
             return Optional.empty();
         }
+        if (visit != null) {
+            visit.end();
+            visit = null;
+        }
         BitSet told = new BitSet(entries.size());
         for (int i = 0; i < entries.size(); i++) {
-            PartitionFetchRequest.Key key = plan.requests().get(i).key();
-            Partition partition = Objects.requireNonNull(partitions.get(key));
+            SessionPartition partition = visited.get(i);
             boolean news = partition.learns(entries.get(i));
             if (news || plan.everything()) {
                 told.set(i);
             }
             if (entries.get(i).records().sizeInBytes() > 0) {
-                partitions.putLast(key, partition);
+                partition.order = ++lastOrder;
             }
         }
         return Optional.of(told);

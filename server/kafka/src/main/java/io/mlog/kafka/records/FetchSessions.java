@@ -8,6 +8,8 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,6 +31,13 @@ public final class FetchSessions {
     private static final int MAX_SESSIONS = 1_000;
     private static final int MAX_PARTITIONS_OF_ONE = 10_000;
 
+    /**
+     * A session visits all its partitions this often. Two changes mark nothing: a nearer replica
+     * catches up, or a partition learns its remote log's start later than the session saw the
+     * image.
+     */
+    private static final long FULL_VISIT_MS = 10_000;
+
     private static final int NEW = 0;
     private static final int CLOSED = -1;
 
@@ -45,6 +54,10 @@ public final class FetchSessions {
     private final LinkedHashMap<Integer, Entry> byId = new LinkedHashMap<>();
 
     private final IdentityHashMap<KafkaConnection, Entry> byConnection = new IdentityHashMap<>();
+
+    /** Removed sessions, which are closed after the monitor is released. */
+    private final Queue<FetchSession> ended = new ConcurrentLinkedQueue<>();
+
     private int lastId;
 
     /** Written under the monitor. */
@@ -57,7 +70,8 @@ public final class FetchSessions {
      *
      * @param maxSessions most sessions
      * @param maxPartitions most partitions in all sessions together, without borrowing
-     * @param maxPartitionsOfOne most partitions of one session, which each of its requests reads
+     * @param maxPartitionsOfOne most partitions of one session, all of which it reads after a
+     *     metadata change
      * @param evictionMs age and silence from which on a session may be dropped
      */
     public record Limits(
@@ -109,6 +123,19 @@ public final class FetchSessions {
 
     /** The plan for a request; called on the connection's event loop. */
     public FetchPlan plan(FetchRequestData request, boolean byTopicId, KafkaConnection connection) {
+        FetchPlan plan = choose(request, byTopicId, connection);
+        closeEnded();
+        return plan;
+    }
+
+    private void closeEnded() {
+        for (FetchSession each = ended.poll(); each != null; each = ended.poll()) {
+            each.close();
+        }
+    }
+
+    private FetchPlan choose(
+            FetchRequestData request, boolean byTopicId, KafkaConnection connection) {
         List<PartitionFetchRequest> requests = PartitionFetchRequest.of(request);
         int epoch = request.sessionEpoch();
         if (epoch == NEW || epoch == CLOSED) {
@@ -151,12 +178,14 @@ public final class FetchSessions {
             close(session.id(), connection);
             return new FetchPlan.Whole(requests);
         }
-        if (!admit(session, size, connection)) {
+        if (!keep(session, size, connection)) {
             close(session.id(), connection);
             return new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
+        // The epoch comes first, so that an unanswered fetch cannot settle the changed partitions.
+        FetchPlan plan = session.next();
         session.update(requests, forgotten);
-        return session.next();
+        return plan;
     }
 
     private synchronized int nextId() {
@@ -176,11 +205,19 @@ public final class FetchSessions {
         }
     }
 
-    private synchronized void closed(KafkaConnection connection) {
-        Entry entry = byConnection.get(connection);
-        if (entry != null) {
-            remove(entry);
+    private void closed(KafkaConnection connection) {
+        synchronized (this) {
+            Entry entry = byConnection.get(connection);
+            if (entry != null) {
+                remove(entry);
+            }
         }
+        closeEnded();
+    }
+
+    /** False also if another thread has evicted the session meanwhile. */
+    private synchronized boolean keep(FetchSession session, int size, KafkaConnection connection) {
+        return byId.containsKey(session.id()) && admit(session, size, connection);
     }
 
     /** Makes room for a session of that size, which then replaces the connection's earlier one. */
@@ -199,6 +236,10 @@ public final class FetchSessions {
                 return false;
             }
             resize(entry, size);
+        }
+        if ((nowMs - entry.createdMs) / FULL_VISIT_MS
+                != (entry.usedMs - entry.createdMs) / FULL_VISIT_MS) {
+            session.expireResults();
         }
         entry.usedMs = nowMs;
         byId.putLast(session.id(), entry);
@@ -224,11 +265,14 @@ public final class FetchSessions {
     }
 
     /** Drops sessions until the rest fit. Their consumers continue with a full request. */
-    public synchronized void shrink() {
-        while (partitions > maxPartitions()) {
-            remove(partitionsOfUsers.largest().flatMap(this::longestSilent).orElseThrow());
-            evictions++;
+    public void shrink() {
+        synchronized (this) {
+            while (partitions > maxPartitions()) {
+                remove(partitionsOfUsers.largest().flatMap(this::longestSilent).orElseThrow());
+                evictions++;
+            }
         }
+        closeEnded();
     }
 
     private Optional<Entry> longestSilent(String principal) {
@@ -275,6 +319,7 @@ public final class FetchSessions {
         if (byId.remove(entry.session.id()) != null) {
             byConnection.remove(entry.connection);
             resize(entry, 0);
+            ended.add(entry.session);
         }
     }
 

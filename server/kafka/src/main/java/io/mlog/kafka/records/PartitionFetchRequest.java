@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.jspecify.annotations.Nullable;
 
 /** A consumer's request for one partition. */
 public record PartitionFetchRequest(Key key, long offset, int maxBytes, int leaderEpoch) {
@@ -30,6 +31,17 @@ public record PartitionFetchRequest(Key key, long offset, int maxBytes, int lead
         @Override
         public int compareTo(Key other) {
             return ORDER.compare(this, other);
+        }
+
+        // Written out, because those of a record are slow until they are fully compiled.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key && partition == key.partition && isOfSameTopic(key);
+        }
+
+        @Override
+        public int hashCode() {
+            return (topicId.hashCode() + topic.hashCode()) * 0x9e3779b9 + partition;
         }
 
         boolean isOfSameTopic(Key other) {
@@ -61,6 +73,11 @@ public record PartitionFetchRequest(Key key, long offset, int maxBytes, int lead
                     .forEach(index -> keys.add(new Key(topic.topicId(), topic.topic(), index)));
         }
         return keys;
+    }
+
+    /** Shares the equal key of an earlier request, so that a session keeps only one. */
+    PartitionFetchRequest withKeyOf(PartitionFetchRequest earlier) {
+        return new PartitionFetchRequest(earlier.key, offset, maxBytes, leaderEpoch);
     }
 
     /** The same request for the record service, for the topic that has this name now. */

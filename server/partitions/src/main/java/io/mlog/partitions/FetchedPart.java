@@ -1,0 +1,200 @@
+package io.mlog.partitions;
+
+import io.mlog.services.FetchCommand;
+import io.mlog.services.FetchCommand.PartitionFetch;
+import io.mlog.services.FetchMarks;
+import io.mlog.services.Isolation;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.WatchedPartition;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition of a {@link FetchOperation}, with the result of its last read. Guarded by that
+ * operation; the checks for the disk use only final fields.
+ */
+final class FetchedPart implements RemoteWait {
+    private final PartitionFetch wanted;
+    private final FetchCommand command;
+    private final HostedPartitions partitions;
+
+    /** Null if the partition was not hosted at the last read. */
+    private @Nullable ReplicaReader reader;
+
+    /** The partition's change number before the last read. */
+    private long seen;
+
+    private @Nullable PartitionFetched result;
+    private State state = State.DUE;
+    private int recordBytes;
+
+    private enum State {
+        /** The next attempt reads it: it has changed, has records, or did not fit. */
+        DUE,
+        /** The consumer has read everything. */
+        IDLE,
+        DOWNLOADING,
+        /** The result is an error that a later download may end. */
+        DOWNLOAD_FAILED,
+        FAILED
+    }
+
+    FetchedPart(PartitionFetch wanted, FetchCommand command, HostedPartitions partitions) {
+        this.wanted = wanted;
+        this.command = command;
+        this.partitions = partitions;
+    }
+
+    /**
+     * Reads at most {@code leftBytes}, but one batch in any case if no earlier part has records.
+     */
+    void read(int leftBytes, boolean first) {
+        Partition partition = partitions.find(wanted.partition());
+        reader = partition == null ? null : partition.reader();
+        state = State.DUE;
+        result =
+                reader == null
+                        ? partitions.absent(wanted.partition())
+                        : read(reader, Math.min(leftBytes, wanted.maxBytes()), first);
+        if (result.message() != null) {
+            recordBytes = 0;
+            state = state == State.DOWNLOAD_FAILED ? state : State.FAILED;
+        } else if (state == State.DUE && isAtEnd(result)) {
+            state = State.IDLE;
+        }
+    }
+
+    private PartitionFetched read(ReplicaReader from, int maxBytes, boolean first) {
+        seen = from.changes();
+        PartitionFetched fetched = from.read(wanted, command, maxBytes, first, this);
+        boolean onlyGaps =
+                command.gaps() != FetchCommand.Gaps.AS_STORED
+                        && GapSkipping.isOnlyGaps(fetched.records());
+        if (onlyGaps) {
+            fetched =
+                    GapSkipping.skip(
+                            fetched,
+                            wanted,
+                            command,
+                            next -> from.read(next, command, maxBytes, first, this));
+            onlyGaps = GapSkipping.isOnlyGaps(fetched.records());
+        }
+        recordBytes = onlyGaps ? 0 : fetched.records().sizeBytes();
+        return fetched;
+    }
+
+    /** Above the high watermark the result depends on the log end, which marks nothing. */
+    private boolean isAtEnd(PartitionFetched fetched) {
+        return fetched.records().sizeBytes() == 0
+                && wanted.offset() >= GapSkipping.limit(fetched, command)
+                && wanted.offset() <= fetched.highWatermark();
+    }
+
+    @Override
+    public void missed(RemoteTier.Read read) {
+        state = read instanceof RemoteTier.Read.Failed ? State.DOWNLOAD_FAILED : State.DOWNLOADING;
+    }
+
+    PartitionFetched result() {
+        return Objects.requireNonNull(result);
+    }
+
+    /** The size of the result, or 0 if it has only gaps, which do not end the wait. */
+    int recordBytes() {
+        return recordBytes;
+    }
+
+    /**
+     * An error is returned at once, except one of the remote store: the client would repeat the
+     * fetch without a pause.
+     */
+    boolean endsWait() {
+        return state == State.FAILED;
+    }
+
+    /** Whether the result is empty, and stays the same until the partition is marked. */
+    boolean isSettled() {
+        return state == State.IDLE || isDownloading();
+    }
+
+    boolean isDownloading() {
+        return state == State.DOWNLOADING;
+    }
+
+    void changed() {
+        state = State.DUE;
+    }
+
+    void repeatDownload() {
+        if (isDownloading()) {
+            changed();
+        }
+    }
+
+    void failDownload() {
+        if (isDownloading() && reader != null) {
+            result = reader.remoteFailure(wanted.offset(), "its download has not finished; retry");
+            state = State.DOWNLOAD_FAILED;
+        }
+    }
+
+    /** Releases a result that the next attempt replaces. */
+    void release() {
+        if (!isSettled()) {
+            result().records().release();
+        }
+    }
+
+    /** A watcher for a fetch without a session. */
+    WatchedPartition watcher(FetchMarks marks) {
+        return new WatchedPartition(marks) {
+            @Override
+            protected PartitionFetch wanted() {
+                return wanted;
+            }
+        };
+    }
+
+    /** Has every change since the last read mark {@code watcher}. */
+    void watch(WatchedPartition watcher) {
+        watcher.watch(Objects.requireNonNull(reader).watchers(), seen);
+    }
+
+    // ---- the disk
+
+    /** Whether the log has records at the wanted offset. */
+    boolean isBehind() {
+        Partition partition = partitions.find(wanted.partition());
+        return partition != null && wanted.offset() < partition.log().logEndOffset();
+    }
+
+    boolean areRecordsAtHand() {
+        Partition partition = partitions.find(wanted.partition());
+        return partition != null
+                && wanted.offset() >= partition.log().logStartOffset()
+                && partition
+                        .log()
+                        .isAtHand(wanted.offset(), Math.min(command.maxBytes(), wanted.maxBytes()));
+    }
+
+    boolean lacksTransactions() {
+        ReplicaReader stable = stableReader();
+        return stable != null && !stable.areTransactionsAtHand(wanted.offset());
+    }
+
+    /** Blocks on the disk. */
+    void loadTransactions() {
+        ReplicaReader stable = stableReader();
+        if (stable != null) {
+            stable.loadTransactions(wanted.offset());
+        }
+    }
+
+    private @Nullable ReplicaReader stableReader() {
+        Partition partition =
+                command.isolation() == Isolation.READ_COMMITTED
+                        ? partitions.find(wanted.partition())
+                        : null;
+        return partition == null ? null : partition.reader();
+    }
+}

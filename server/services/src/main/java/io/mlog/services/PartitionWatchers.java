@@ -1,0 +1,68 @@
+package io.mlog.services;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consumers that watch one partition, in the order in which they began. Guarded by its own
+ * monitor, so that a fetch never waits for the partition's lock. The list is linked through its
+ * elements: a fetch without a session joins and leaves thousands of such lists.
+ */
+public final class PartitionWatchers {
+    private final List<Runnable> woken = new ArrayList<>();
+    private @Nullable WatchedPartition first;
+    private @Nullable WatchedPartition last;
+    private volatile long changes;
+
+    /** Rises with every {@link #mark}. */
+    public long changes() {
+        return changes;
+    }
+
+    /** Marks the partition for every consumer. Call {@link #wake} afterwards. */
+    public synchronized void mark() {
+        changes++;
+        for (WatchedPartition each = first; each != null; each = each.next) {
+            Runnable wake = each.marks.changed(each);
+            if (wake != null) {
+                woken.add(wake);
+            }
+        }
+    }
+
+    /** Passes on the wake-ups of the marked fetches, which must run when no lock is held. */
+    public synchronized void wake(Consumer<Runnable> later) {
+        woken.forEach(later);
+        woken.clear();
+    }
+
+    synchronized void add(WatchedPartition watcher, long seen) {
+        watcher.previous = last;
+        if (last == null) {
+            first = watcher;
+        } else {
+            last.next = watcher;
+        }
+        last = watcher;
+        if (changes != seen) {
+            watcher.mark();
+        }
+    }
+
+    synchronized void remove(WatchedPartition watcher) {
+        if (watcher.previous == null) {
+            first = watcher.next;
+        } else {
+            watcher.previous.next = watcher.next;
+        }
+        if (watcher.next == null) {
+            last = watcher.previous;
+        } else {
+            watcher.next.previous = watcher.previous;
+        }
+        watcher.previous = null;
+        watcher.next = null;
+    }
+}
