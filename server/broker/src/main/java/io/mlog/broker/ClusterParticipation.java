@@ -103,6 +103,8 @@ final class ClusterParticipation implements Feature {
         registration.quorum().listen(controller);
         registration.quorum().listen(new Removal(life::left));
         registration.clusterMembers().follow(life::heard);
+        // Until the features follow the images: a bootstrap waits for the quorum before that.
+        registration.images().follow(life::published);
         return life;
     }
 
@@ -137,6 +139,7 @@ final class ClusterParticipation implements Feature {
     /** The metadata has changed, and maybe the nodes that belong to the cluster. */
     @Override
     public void published(MetadataImage image) {
+        controller.published(image);
         voters.wake();
     }
 

@@ -104,7 +104,13 @@ final class BrokerLife {
                 machine.disk().flusher(lifetime, directory.journal(), settings.journalBytes());
         this.self = new IsrMember(machine.id(), directory.bootEpoch());
         this.seat =
-                machines.quorum().seat(machine, directory.directoryId(), lifetime, this::published);
+                machines.quorum()
+                        .seat(
+                                machine,
+                                directory.directoryId(),
+                                lifetime,
+                                new SimulatedPings(machine.id(), lifetime, machines),
+                                this::published);
         this.tier =
                 settings.tiers()
                         .map(_ ->
@@ -229,6 +235,7 @@ final class BrokerLife {
         tier.ifPresent(each -> each.published(image));
         fetchers.published(image);
         reconciler.published(image);
+        controller.published(image);
         balancer.wake();
     }
 

@@ -4,6 +4,7 @@ import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.quorum.Pings;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.model.PeerId;
 import java.util.ArrayList;
@@ -170,12 +171,13 @@ final class Quorum {
             SimulatedBroker machine,
             String directoryId,
             Lifetime lifetime,
+            Pings pings,
             Consumer<MetadataImage> published) {
         int known = appliedBy[machine.id()];
         int begin = Math.max(0, known - random.nextInt(6));
         PeerId self = new PeerId(machine.nodeId(), directoryId);
         return new SimulatedQuorumMember(
-                this, machine.id(), self, lifetime, scheduler, begin, published);
+                this, machine.id(), self, lifetime, scheduler, begin, pings, published);
     }
 
     void joined(int node, SimulatedQuorumMember seat) {

@@ -62,7 +62,8 @@ record Settings(
                     Journal.MIN_BYTES,
                     1000,
                     new IsrLimits(2, 600),
-                    new WatchTimes(1200, 20, 300, ELECTION_WAIT_MS),
+                    // No pings: scenarios need the ISR to shrink before a broker is fenced.
+                    new WatchTimes(1200, 20, 300, ELECTION_WAIT_MS, 250, 1200),
                     Optional.empty());
 
     /** The settings that a seed chooses. */
@@ -77,7 +78,7 @@ record Settings(
                 random.nextInt(8) == 0 ? 0 : Journal.MIN_BYTES,
                 random.nextBoolean() ? 1 + random.nextInt(5) : 1000,
                 new IsrLimits(random.nextInt(4), 300 + random.nextInt(600)),
-                new WatchTimes(800 + random.nextInt(800), 20, 300, ELECTION_WAIT_MS),
+                new WatchTimes(800 + random.nextInt(800), 20, 300, ELECTION_WAIT_MS, 250, 500),
                 Optional.empty());
     }
 
@@ -92,6 +93,20 @@ record Settings(
                 fetchRecords,
                 isrLimits,
                 watchTimes,
+                tiers);
+    }
+
+    Settings withWatchTimes(WatchTimes other) {
+        return new Settings(
+                brokers,
+                partitions,
+                minIsr,
+                flushes,
+                segmentBytes,
+                journalBytes,
+                fetchRecords,
+                isrLimits,
+                other,
                 tiers);
     }
 

@@ -5,6 +5,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.metadata.quorum.Pings;
 import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
@@ -40,6 +41,7 @@ final class SimulatedQuorumMember implements MetadataLog, MetadataQuorum {
     private final List<QuorumListener> listeners = new ArrayList<>();
     private final List<Awaited> awaited = new ArrayList<>();
     private final String told;
+    private final Pings pings;
     private int applied;
     private boolean beingTold;
     private long heardMicros;
@@ -63,6 +65,7 @@ final class SimulatedQuorumMember implements MetadataLog, MetadataQuorum {
             Lifetime lifetime,
             Scheduler scheduler,
             int applied,
+            Pings pings,
             Consumer<MetadataImage> published) {
         this.quorum = quorum;
         this.node = node;
@@ -70,6 +73,7 @@ final class SimulatedQuorumMember implements MetadataLog, MetadataQuorum {
         this.lifetime = lifetime;
         this.scheduler = scheduler;
         this.applied = applied;
+        this.pings = pings;
         this.published = published;
         this.heardMicros = scheduler.nowMicros();
         this.told = "node " + node + " applies";
@@ -294,6 +298,11 @@ final class SimulatedQuorumMember implements MetadataLog, MetadataQuorum {
         listeners.add(listener);
         QuorumLeadership now = leadership;
         lifetime.execute(() -> listener.leadershipChanged(now));
+    }
+
+    @Override
+    public Pings pings() {
+        return pings;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.mlog.broker.life;
 
 import io.mlog.core.controller.BrokerWatch;
+import io.mlog.core.controller.FenceHistory;
+import io.mlog.core.controller.PingWait;
+import io.mlog.core.controller.SilenceWatch;
 import io.mlog.core.controller.WatchStep;
 import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.command.CommandResult;
@@ -9,11 +12,13 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.metadata.quorum.Pings;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.model.PeerId;
 import io.mlog.services.Timer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * runs {@link Upkeep}. Does nothing on other nodes.
  *
  * <p>All mutable state belongs to the timer's thread, to which events are passed. {@link
- * BrokerWatch} decides which brokers to probe and fence, the metadata machine decides the
- * consequences.
+ * BrokerWatch} and {@link SilenceWatch} decide which brokers to fence, and the metadata machine
+ * decides the consequences.
  */
 public final class Controller implements QuorumListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
@@ -47,13 +52,17 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private final String schemasTopic;
     private final LongSupplier monotonicMs;
     private final Timer timer;
+    private final FenceHistory history = new FenceHistory();
+    private final SilenceWatch silence;
 
     /** Set while this node leads. */
     private @Nullable BrokerWatch watch;
 
     private @Nullable Upkeep upkeep;
     private long term;
+    private long lastRunMs;
     private boolean looking;
+    private volatile Map<Integer, BrokerImage> publishedBrokers = Map.of();
     private volatile boolean closed;
 
     /**
@@ -83,6 +92,16 @@ public final class Controller implements QuorumListener, AutoCloseable {
         this.schemasTopic = schemasTopic;
         this.monotonicMs = monotonicMs;
         this.timer = timer;
+        this.silence = new SilenceWatch(times, quorum.self().nodeId(), history);
+    }
+
+    /** Takes each metadata image, whether or not this node leads. */
+    public void published(MetadataImage image) {
+        Map<Integer, BrokerImage> brokers = image.brokers();
+        if (!brokers.equals(publishedBrokers)) {
+            publishedBrokers = brokers;
+            execute(() -> history.update(image.appliedIndex(), brokers, nowMs()));
+        }
     }
 
     @Override
@@ -116,6 +135,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
         }
         term = leadership.term();
         watch = new BrokerWatch(times);
+        silence.interrupt();
         upkeep =
                 new Upkeep(
                         log,
@@ -124,7 +144,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
                         schemasTopic,
                         levelLimit,
                         this::execute,
-                        monotonicMs.getAsLong());
+                        nowMs());
         LOG.info("this broker is the controller in term {}", term);
         if (!looking) {
             looking = true;
@@ -143,23 +163,53 @@ public final class Controller implements QuorumListener, AutoCloseable {
             looking = false;
             return;
         }
-        long now = monotonicMs.getAsLong();
+        long now = nowMs();
         MetadataImage image = log.image();
         Map<Integer, Long> unfenced = unfencedOthers(image);
         carryOut(current.unfenced(unfenced, now));
         if (!unfenced.isEmpty()) {
-            for (QuorumMember member : quorum.view().members()) {
-                member.silentMs()
-                        .ifPresent(silent ->
-                                brokerOf(member.id())
-                                        .ifPresent(broker ->
-                                                current.contact(broker.id(), now - silent)));
-            }
+            List<SilenceWatch.Contact> contacts = contacts(image);
+            contacts.forEach(each -> current.contact(each.broker().id(), now - each.silentMs()));
+            carryOut(silence.look(image, contacts, nowMs()));
         }
         carryOut(current.tick(now));
         present.look(image, now);
         long waitMs = Math.clamp(current.nextDeadlineMs() - now, 1, LOOK_MS);
         schedule(this::look, unfenced.isEmpty() ? IDLE_LOOK_MS : waitMs);
+    }
+
+    /** The time. A gap in the rounds of {@link #look} shows that this process was paused. */
+    private long nowMs() {
+        long now = monotonicMs.getAsLong();
+        long lateMs = now - lastRunMs - LOOK_MS;
+        lastRunMs = now;
+        if (watch != null && lateMs >= PingWait.PAUSE_MS) {
+            watch.paused(lateMs, now);
+            silence.interrupt();
+        }
+        return now;
+    }
+
+    private List<SilenceWatch.Contact> contacts(MetadataImage image) {
+        Map<PeerId, Long> silentMs = new HashMap<>();
+        for (QuorumMember member : quorum.view().members()) {
+            member.silentMs().ifPresent(silent -> silentMs.put(member.id(), silent));
+        }
+        List<SilenceWatch.Contact> contacts = new ArrayList<>();
+        for (BrokerImage broker : image.brokers().values()) {
+            PeerId peer = peerOf(broker);
+            Long silent = silentMs.get(peer);
+            if (silent != null && !broker.fenced() && !peer.equals(quorum.self())) {
+                contacts.add(
+                        new SilenceWatch.Contact(
+                                broker, silent, quorum.pings().announcedPauseMs(peer)));
+            }
+        }
+        return contacts;
+    }
+
+    private static PeerId peerOf(BrokerImage broker) {
+        return new PeerId(broker.nodeId(), broker.directoryId());
     }
 
     private Map<Integer, Long> unfencedOthers(MetadataImage image) {
@@ -181,7 +231,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private void hintNow(int brokerId) {
         BrokerWatch current = watch;
         if (current != null) {
-            carryOut(current.hint(brokerId, monotonicMs.getAsLong()));
+            carryOut(current.hint(brokerId, nowMs()));
         }
     }
 
@@ -189,8 +239,37 @@ public final class Controller implements QuorumListener, AutoCloseable {
         for (WatchStep step : steps) {
             switch (step) {
                 case WatchStep.Probe wanted -> probe(wanted);
+                case WatchStep.Ping wanted -> ping(wanted);
+                case WatchStep.Spare spared ->
+                        LOG.warn(
+                                "broker {} is not responding, but no other replica can lead {}: waiting for its session of {} ms to expire",
+                                spared.brokerId(),
+                                spared.partition(),
+                                times.sessionMs());
                 case WatchStep.Fence wanted -> fence(wanted);
             }
+        }
+    }
+
+    private void ping(WatchStep.Ping wanted) {
+        quorum.pings()
+                .ping(
+                        peerOf(wanted.witness()),
+                        peerOf(wanted.suspect()),
+                        wanted.timeoutMs(),
+                        result -> execute(() -> pinged(wanted, result)));
+    }
+
+    private void pinged(WatchStep.Ping wanted, Pings.Result result) {
+        LOG.debug(
+                "ping of broker {} by broker {}: {}",
+                wanted.suspect().id(),
+                wanted.witness().id(),
+                result);
+        silence.reported(wanted.witness(), result);
+        if (watch != null) {
+            MetadataImage image = log.image();
+            carryOut(silence.look(image, contacts(image), nowMs()));
         }
     }
 
@@ -207,7 +286,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
         if (current == null) {
             return;
         }
-        long now = monotonicMs.getAsLong();
+        long now = nowMs();
         carryOut(current.probed(wanted.brokerId(), wanted.bootEpoch(), refused, now));
         long next = current.nextDeadlineMs();
         if (next - now < LOOK_MS) {
@@ -218,7 +297,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private void tick() {
         BrokerWatch current = watch;
         if (current != null) {
-            carryOut(current.tick(monotonicMs.getAsLong()));
+            carryOut(current.tick(nowMs()));
         }
     }
 
@@ -246,7 +325,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private void acquaint() {
         BrokerWatch current = watch;
         if (current != null) {
-            carryOut(current.unfenced(unfencedOthers(log.image()), monotonicMs.getAsLong()));
+            carryOut(current.unfenced(unfencedOthers(log.image()), nowMs()));
         }
     }
 

@@ -10,6 +10,7 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
@@ -44,7 +45,7 @@ final class ControllerTest {
                     log,
                     quorum,
                     this::probe,
-                    new WatchTimes(1000, 5, 200, 300),
+                    new WatchTimes(1000, 5, 200, 300, 100, 300),
                     3,
                     "_schemas",
                     _ -> MetadataLevel.NEWEST,
@@ -108,6 +109,32 @@ final class ControllerTest {
 
         eventually(() -> fenced(2));
         assertThat(fenced(3)).isFalse();
+    }
+
+    @Test
+    void aPauseOfTheControllerCountsAgainstNoSession() {
+        ManualTimer time = new ManualTimer();
+        try (Controller paused =
+                new Controller(
+                        log,
+                        quorum,
+                        this::probe,
+                        WatchTimes.DEFAULTS,
+                        3,
+                        "_schemas",
+                        _ -> 2,
+                        time::nowMs,
+                        time)) {
+            paused.leadershipChanged(quorum.lead(2));
+            time.pass(0);
+            quorum.silent(NODE_2, 60_000);
+            time.pass(10_000);
+            assertThat(fenced(2)).isFalse();
+            for (int look = 0; look < 60; look++) {
+                time.pass(100);
+            }
+            assertThat(fenced(2)).isTrue();
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.mlog.cluster.raft.rpc.PeerLines;
 import io.mlog.cluster.raft.rpc.QuorumClient;
 import io.mlog.cluster.raft.rpc.QuorumReply;
 import io.mlog.cluster.raft.rpc.RaftPort;
+import io.mlog.cluster.raft.rpc.SocketPings;
 import io.mlog.cluster.raft.rpc.SocketRpcType;
 import io.mlog.cluster.raft.rpc.TransportEvents;
 import io.mlog.core.controller.WatchTimes;
@@ -21,6 +22,7 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog.Leadership;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.quorum.Pings;
 import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
@@ -70,6 +72,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     private final Consumer<Throwable> fatal;
     private final Followers followers = new Followers();
     private final PeerLines lines;
+    private final SocketPings pings;
     private final RatisServer server;
     private final AppliedIndex applied = new AppliedIndex();
     private final Proposals proposals;
@@ -114,6 +117,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                         () -> lost.removeFrom(addresses.known()),
                         settings.sealing(),
                         wire::connectionLost);
+        pings = new SocketPings(group, settings.self(), lines);
         server =
                 RatisServer.build(
                         settings,
@@ -125,6 +129,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                                 port,
                                 lines,
                                 followers,
+                                pings,
                                 wire,
                                 wire,
                                 RatisProperties.CALL_TIMEOUT_MS,
@@ -280,6 +285,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     @Override
     public void listen(QuorumListener listener) {
         events.listen(listener);
+    }
+
+    @Override
+    public Pings pings() {
+        return pings;
     }
 
     @Override

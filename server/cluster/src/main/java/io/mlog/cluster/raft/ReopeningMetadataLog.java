@@ -8,6 +8,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.metadata.quorum.Pings;
 import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
@@ -188,6 +189,11 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
         ForwardingListener forwarding = new ForwardingListener(listener);
         listeners.add(forwarding);
         forwarding.listenTo(present);
+    }
+
+    @Override
+    public Pings pings() {
+        return present.pings();
     }
 
     @Override

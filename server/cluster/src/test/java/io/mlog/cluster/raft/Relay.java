@@ -158,7 +158,11 @@ final class Relay implements AutoCloseable {
                     new DataInputStream(new BufferedInputStream(from.getInputStream()));
             DataOutputStream out =
                     new DataOutputStream(new BufferedOutputStream(to.getOutputStream()));
-            out.write(in.readNBytes(GREETING_BYTES));
+            byte[] greeting = in.readNBytes(GREETING_BYTES);
+            if (greeting.length == 0) {
+                awaitFlow(); // The end of the connection would be the response to a ping.
+            }
+            out.write(greeting);
             while (true) {
                 byte[] frame = new byte[in.readInt()];
                 in.readFully(frame);

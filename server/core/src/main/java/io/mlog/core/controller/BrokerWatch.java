@@ -144,6 +144,15 @@ public final class BrokerWatch {
         return steps;
     }
 
+    /**
+     * The controller itself did not run for this long, which counts against no broker's session.
+     */
+    public void paused(long pausedMs, long nowMs) {
+        for (Watched broker : watched.values()) {
+            broker.lastContactMs = Math.min(nowMs, broker.lastContactMs + pausedMs);
+        }
+    }
+
     /** Handles timeouts; called at {@link #nextDeadlineMs} or a little later. */
     public List<WatchStep> tick(long nowMs) {
         List<WatchStep> steps = new ArrayList<>();

@@ -12,7 +12,7 @@ class BrokerWatchTest {
     private static final int BROKER = 2;
     private static final long BOOT = 70;
 
-    private final BrokerWatch watch = new BrokerWatch(new WatchTimes(6000, 50, 1000, 0));
+    private final BrokerWatch watch = new BrokerWatch(WatchTimes.DEFAULTS);
 
     @Test
     void aNewControllerProbesEveryBrokerInOrder() {

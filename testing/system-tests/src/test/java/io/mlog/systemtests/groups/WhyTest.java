@@ -90,9 +90,17 @@ class WhyTest {
         int leader = cluster.leader(1, "copied");
         int follower = leader % NODES + 1;
         TopicPartition partition = new TopicPartition("copied", 0);
-        // A stopped follower stays in the ISR for at most six seconds. On a busy machine, that is
-        // too
-        // short to start a command, or to close a producer that has a request pending there.
+        // The only replica of a partition is fenced after six seconds instead of two. On a busy
+        // machine, even that is too short to start a command, or to close a producer.
+        try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+            int id =
+                    admin.describeCluster().nodes().get().stream()
+                            .filter(node -> node.port() == cluster.node(follower).rpcPort())
+                            .findAny()
+                            .orElseThrow()
+                            .id();
+            admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(id))))).all().get();
+        }
         try (KafkaProducer<byte[], byte[]> producer = producer("1");
                 AdminClient admin = AdminClient.connect(cluster.node(leader).address())) {
             write(producer, "copied", 1);

@@ -13,7 +13,8 @@ enum RaftCall {
     WHO_LEADS(7, Lane.QUESTIONS),
     WHO_IS(8, Lane.QUESTIONS),
     SUBMIT_AGAIN(9, Lane.COMMANDS),
-    MAY_RETURN(10, Lane.QUESTIONS);
+    MAY_RETURN(10, Lane.QUESTIONS),
+    PING(11, Lane.PINGS);
 
     /**
      * Each lane has its own connection, with one call at a time: a vote must not wait behind a
@@ -23,7 +24,8 @@ enum RaftCall {
         ELECTION,
         LOG,
         COMMANDS,
-        QUESTIONS
+        QUESTIONS,
+        PINGS
     }
 
     private final int number;

@@ -96,13 +96,38 @@ final class RaftListener implements Closeable {
                 closeQuietly(oldest);
             }
         }
-        Thread.ofVirtual().name("raft-peer").start(() -> serve(socket));
+        Thread.ofPlatform().name("raft-greeting").daemon().start(() -> greet(socket));
     }
 
-    private void serve(Socket socket) {
+    /**
+     * Closing a connection that ends before its greeting is the response to a {@linkplain
+     * SocketPings ping}. That needs a platform thread, because file I/O or computation can occupy
+     * all carriers of virtual threads.
+     */
+    private void greet(Socket socket) {
+        boolean served = false;
+        try {
+            socket.setTcpNoDelay(true);
+            RaftFrames frames = RaftGreeting.accept(socket, sealing, GREETING_MS);
+            Thread.ofVirtual().name("raft-peer").start(() -> serve(socket, frames));
+            served = true;
+        } catch (RaftGreeting.RefusedException e) {
+            complain(socket, e);
+        } catch (IOException e) {
+            LOG.debug("raft peer {} did not finish its greeting", socket.getRemoteSocketAddress());
+        } finally {
+            strangers.remove(socket);
+            if (!served) {
+                connections.remove(socket);
+                closeQuietly(socket);
+            }
+        }
+    }
+
+    private void serve(Socket socket, RaftFrames frames) {
         RaftSession session = sessions.get();
         try (socket) {
-            converse(socket, session);
+            converse(socket, frames, session);
         } catch (RaftGreeting.RefusedException e) {
             complain(socket, e);
         } catch (EOFException e) {
@@ -117,7 +142,6 @@ final class RaftListener implements Closeable {
                                 e.getMessage());
             }
         } finally {
-            strangers.remove(socket);
             connections.remove(socket);
             if (!closed) {
                 session.leader().ifPresent(events::leaderHungUp);
@@ -125,10 +149,8 @@ final class RaftListener implements Closeable {
         }
     }
 
-    private void converse(Socket socket, RaftSession session) throws IOException {
-        socket.setTcpNoDelay(true);
-        RaftFrames frames = RaftGreeting.accept(socket, sealing, GREETING_MS);
-        strangers.remove(socket);
+    private void converse(Socket socket, RaftFrames frames, RaftSession session)
+            throws IOException {
         socket.setSoTimeout(IDLE_MS);
         while (!closed) {
             byte[] frame = frames.read();

@@ -48,6 +48,7 @@ final class RaftSession {
             }
             case APPEND_ENTRIES -> append(AppendEntriesRequestProto.parseFrom(request));
             case INSTALL_SNAPSHOT -> install(InstallSnapshotRequestProto.parseFrom(request));
+            case PING -> wiring.pings().witness(request);
             case SUBMIT, SUBMIT_AGAIN, CATCH_UP, WHO_LEADS, WHO_IS, MAY_RETURN ->
                     answerOurs(RaftCall.of(frame[0]), request);
         };
@@ -80,8 +81,12 @@ final class RaftSession {
         AppendEntriesReplyProto reply = server.appendEntries(request);
         if (reply.getResult() != AppendResult.NOT_LEADER) {
             heard(request.getServerRequest());
+            wiring.pings().received(senderOf(request.getServerRequest()), request);
         }
-        return reply.toByteString();
+        return reply.toBuilder()
+                .setUnknownFields(SocketPings.announcement())
+                .build()
+                .toByteString();
     }
 
     private ByteString install(InstallSnapshotRequestProto request) throws IOException {

@@ -116,8 +116,11 @@ final class SocketRpc implements RaftServerRpc {
                         call(
                                 RaftCall.APPEND_ENTRIES,
                                 request.getServerRequest(),
-                                request,
+                                request.toBuilder()
+                                        .setUnknownFields(SocketPings.announcement())
+                                        .build(),
                                 wiring.callTimeoutMs()));
+        wiring.pings().received(peer, reply);
         if (reply.getResult() != AppendResult.NOT_LEADER
                 && reply.getTerm() == request.getLeaderTerm()) {
             wiring.followers().confirmed(peer, request.getLeaderTerm(), sentNanos);

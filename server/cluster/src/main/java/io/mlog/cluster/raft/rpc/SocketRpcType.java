@@ -44,6 +44,7 @@ public final class SocketRpcType implements RpcType {
             RaftPort port,
             PeerLines lines,
             Followers followers,
+            SocketPings pings,
             LeaderService service,
             TransportEvents events,
             int callTimeoutMs,

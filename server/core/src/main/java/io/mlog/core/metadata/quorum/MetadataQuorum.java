@@ -60,4 +60,9 @@ public interface MetadataQuorum {
      * longer than its session may have been fenced, and must act as if it were.
      */
     long silentMs();
+
+    /** The pings between the members. */
+    default Pings pings() {
+        return Pings.NONE;
+    }
 }
