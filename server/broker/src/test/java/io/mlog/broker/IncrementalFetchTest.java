@@ -58,7 +58,7 @@ final class IncrementalFetchTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SESSION")
+    @EnumSource(names = {"SESSION", "NO_SESSION"})
     void onlyTheActivePartitionIsVisited(Kind kind) throws Exception {
         FetchingConsumer consumer = started(kind);
         for (int round = 0; round < 5; round++) {
@@ -160,7 +160,7 @@ final class IncrementalFetchTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SESSION")
+    @EnumSource(names = {"SESSION", "NO_SESSION"})
     void anEvictionEndsTheWait(Kind kind) throws Exception {
         FetchingConsumer consumer = started(kind);
         consumer.send(WAIT_MS);
@@ -169,6 +169,17 @@ final class IncrementalFetchTest {
 
         assertThat(consumer.receive()).hasSize(PARTITIONS);
         assertThat(consumer.sessions.heapBytes()).isZero();
+    }
+
+    @Test
+    void pipelinedFetchesWithoutASessionAreAllServed() throws Exception {
+        FetchingConsumer consumer = started(Kind.NO_SESSION);
+        consumer.send(WAIT_MS);
+        consumer.send(WAIT_MS);
+        topic.produce(7);
+
+        assertThat(consumer.receive()).hasSize(PARTITIONS);
+        assertThat(withRecords(consumer.receive())).containsExactly(7);
     }
 
     /** No time passes, so a lost mark or wake-up leaves the consumer waiting. */

@@ -123,6 +123,32 @@ final class FetchSessionsTest {
     }
 
     @Test
+    void anImplicitSessionUsesOnlySpareMemoryAndEndsWithItsConnection() {
+        assertThat(plan(a, 0, -1, 60)).isInstanceOf(FetchPlan.Implicit.class);
+        assertThat(plan(b, 0, -1, 60)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(sessions.size()).isZero();
+        long bytes = sessions.heapBytes();
+
+        open(c, 60);
+        assertThat(sessions.heapBytes()).isEqualTo(bytes);
+        assertThat(sessions.evictions()).isZero();
+        assertThat(plan(a, 0, -1, 60)).isInstanceOf(FetchPlan.Whole.class);
+
+        assertThat(plan(a, 0, -1, 40)).isInstanceOf(FetchPlan.Implicit.class);
+        a.whenClosed.run();
+        assertThat(sessions.heapBytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void aRequestThatListsAPartitionTwiceGetsNoImplicitSession() {
+        FetchRequestData request = wants(20);
+        request.topics().getFirst().partitions().getLast().setPartition(0);
+
+        assertThat(sessions.plan(request, false, a)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(sessions.heapBytes()).isZero();
+    }
+
+    @Test
     void anEpochWrapsToOne() {
         FetchSession session = new FetchSession(1, false);
         session.update(PartitionFetchRequest.of(wants(1)), List.of());

@@ -25,6 +25,7 @@ import io.mlog.services.RecordService;
 import io.mlog.services.TopicService;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -70,6 +71,7 @@ final class FetchAnswer {
 
     private FetchMarks.@Nullable Visit visit;
     private byte isolationLevel;
+    private PartitionFetchRequest.@Nullable Key lastTold;
 
     /** The topic that was allowed last: its partitions mostly follow each other. */
     private @Nullable String allowed;
@@ -101,6 +103,8 @@ final class FetchAnswer {
                             .forEach(asked -> admit(asked, request.rackId(), image, wanted));
             case FetchPlan.InSession inSession ->
                     begin(inSession.session(), request, image, wanted);
+            case FetchPlan.Implicit implicit ->
+                    begin(implicit.inSession().session(), request, image, wanted);
         }
         int mostBytes =
                 call.connection().throttle().fetchBytes(call.clientId(), limits.maxFetchBytes());
@@ -243,45 +247,58 @@ final class FetchAnswer {
      * request.
      */
     private boolean tell() {
-        Optional<BitSet> told =
-                switch (plan) {
-                    case FetchPlan.Whole whole -> Optional.of(all());
-                    case FetchPlan.InSession inSession -> {
-                        response.setSessionId(inSession.session().id());
-                        yield inSession.session().told(inSession, visited, entries);
-                    }
-                };
-        told.ifPresent(this::tell);
-        return told.isPresent();
+        return switch (plan) {
+            case FetchPlan.Whole whole -> {
+                for (int i = 0; i < entries.size(); i++) {
+                    tell(whole.requests().get(i), entries.get(i));
+                }
+                yield true;
+            }
+            case FetchPlan.InSession inSession -> {
+                response.setSessionId(inSession.session().id());
+                Optional<BitSet> told = inSession.session().told(inSession, visited, entries);
+                told.ifPresent(this::tellNews);
+                yield told.isPresent();
+            }
+            case FetchPlan.Implicit(
+                            FetchPlan.InSession inSession,
+                            List<SessionPartition> listed) -> {
+                tellAll(listed);
+                yield inSession.session().told(inSession, visited, entries).isPresent();
+            }
+        };
     }
 
-    private BitSet all() {
-        BitSet all = new BitSet(entries.size());
-        all.set(0, entries.size());
-        return all;
+    private void tellNews(BitSet told) {
+        for (int i = told.nextSetBit(0); i >= 0; i = told.nextSetBit(i + 1)) {
+            tell(visited.get(i).asked(), entries.get(i));
+        }
+    }
+
+    private void tellAll(List<SessionPartition> listed) {
+        IdentityHashMap<SessionPartition, PartitionData> fresh =
+                new IdentityHashMap<>(visited.size());
+        for (int i = 0; i < visited.size(); i++) {
+            fresh.put(visited.get(i), entries.get(i));
+        }
+        for (SessionPartition each : listed) {
+            PartitionData entry = fresh.get(each);
+            tell(each.asked(), entry == null ? each.unchanged(entry(each.asked())) : entry);
+        }
     }
 
     /** Adjacent entries of one topic share one topic entry. */
-    private void tell(BitSet told) {
-        List<FetchableTopicResponse> topicEntries = new ArrayList<>();
-        PartitionFetchRequest.@Nullable Key last = null;
-        for (int i = told.nextSetBit(0); i >= 0; i = told.nextSetBit(i + 1)) {
-            PartitionFetchRequest.Key key =
-                    (plan instanceof FetchPlan.Whole whole
-                                    ? whole.requests().get(i)
-                                    : visited.get(i).asked())
-                            .key();
-            if (last == null || !key.isOfSameTopic(last)) {
-                topicEntries.add(
-                        new FetchableTopicResponse()
-                                .setTopic(key.topic())
-                                .setTopicId(key.topicId())
-                                .setPartitions(new ArrayList<>()));
-                last = key;
-            }
-            topicEntries.getLast().partitions().add(entries.get(i));
+    private void tell(PartitionFetchRequest asked, PartitionData entry) {
+        PartitionFetchRequest.Key key = asked.key();
+        if (lastTold == null || !key.isOfSameTopic(lastTold)) {
+            response.responses()
+                    .add(
+                            new FetchableTopicResponse()
+                                    .setTopic(key.topic())
+                                    .setTopicId(key.topicId()));
+            lastTold = key;
         }
-        response.setResponses(topicEntries);
+        response.responses().getLast().partitions().add(entry);
     }
 
     private static FetchResponseData overtaken() {

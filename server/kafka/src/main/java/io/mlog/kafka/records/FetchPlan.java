@@ -21,4 +21,11 @@ public sealed interface FetchPlan {
      * @param everything whether the answer also has partitions without news
      */
     record InSession(FetchSession session, int nextEpoch, boolean everything) implements Served {}
+
+    /**
+     * A request without a session, which is served through one that the client does not know.
+     *
+     * @param listed the partitions of the request in its order, all of which are in the response
+     */
+    record Implicit(InSession inSession, List<SessionPartition> listed) implements Served {}
 }

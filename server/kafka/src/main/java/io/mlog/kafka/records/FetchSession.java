@@ -82,12 +82,7 @@ public final class FetchSession {
     /** Applies a request's changes. */
     public synchronized void update(
             List<PartitionFetchRequest> changed, List<PartitionFetchRequest.Key> forgotten) {
-        for (PartitionFetchRequest asked : changed) {
-            partitions
-                    .computeIfAbsent(
-                            asked.key(), _ -> new SessionPartition(marks, asked, ++lastOrder))
-                    .ask(asked);
-        }
+        changed.forEach(this::ask);
         for (PartitionFetchRequest.Key key : forgotten) {
             SessionPartition removed = partitions.remove(key);
             if (removed != null) {
@@ -105,6 +100,47 @@ public final class FetchSession {
     public synchronized FetchPlan.InSession next() {
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
         return new FetchPlan.InSession(this, nextEpoch, false);
+    }
+
+    /**
+     * The plan of a request that lists all partitions, of which only those that differ from the
+     * last request are marked. Null if the last request is still unanswered or this one has a
+     * partition twice; the session must then be dropped.
+     */
+    synchronized FetchPlan.@Nullable Implicit replace(List<PartitionFetchRequest> requests) {
+        if (visit != null) {
+            return null;
+        }
+        long before = lastOrder;
+        List<SessionPartition> listed = new ArrayList<>(requests.size());
+        for (PartitionFetchRequest asked : requests) {
+            SessionPartition partition = partitions.get(asked.key());
+            if (partition != null && partition.order > before) {
+                return null;
+            }
+            if (partition == null || !partition.asked().wantsSameAs(asked)) {
+                partition = ask(asked);
+            }
+            partition.order = ++lastOrder;
+            listed.add(partition);
+        }
+        if (partitions.size() > listed.size()) {
+            update(
+                    List.of(),
+                    partitions.values().stream()
+                            .filter(each -> each.order <= before)
+                            .map(each -> each.asked().key())
+                            .toList());
+        }
+        return new FetchPlan.Implicit(next(), listed);
+    }
+
+    private SessionPartition ask(PartitionFetchRequest asked) {
+        SessionPartition partition =
+                partitions.computeIfAbsent(
+                        asked.key(), _ -> new SessionPartition(marks, asked, ++lastOrder));
+        partition.ask(asked);
+        return partition;
     }
 
     /** Marks all partitions if their last results may not apply to this request. */

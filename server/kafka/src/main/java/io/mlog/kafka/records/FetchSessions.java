@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * session and continues to name all partitions in every request. That is Kafka's rule. In addition,
  * the user with the most makes room for other users, and sessions in borrowed memory are dropped
  * when that memory is needed.
+ *
+ * <p>A connection that lists many partitions without asking for a session gets an implicit one, so
+ * that its idle partitions are not read again. Implicit sessions use only memory that no other
+ * session needs.
  */
 public final class FetchSessions {
     private static final int MAX_SESSIONS = 1_000;
@@ -37,6 +41,9 @@ public final class FetchSessions {
      * image.
      */
     private static final long FULL_VISIT_MS = 10_000;
+
+    /** Reading this many partitions costs little more than comparing them. */
+    private static final int MAX_PARTITIONS_WITHOUT_IMPLICIT = 16;
 
     private static final int NEW = 0;
     private static final int CLOSED = -1;
@@ -54,6 +61,12 @@ public final class FetchSessions {
     private final LinkedHashMap<Integer, Entry> byId = new LinkedHashMap<>();
 
     private final IdentityHashMap<KafkaConnection, Entry> byConnection = new IdentityHashMap<>();
+
+    /** The implicit session that was silent for the longest time comes first. */
+    private final LinkedHashMap<KafkaConnection, Entry> implicit = new LinkedHashMap<>();
+
+    /** Written under the monitor. */
+    private volatile int implicitPartitions;
 
     /** Removed sessions, which are closed after the monitor is released. */
     private final Queue<FetchSession> ended = new ConcurrentLinkedQueue<>();
@@ -97,6 +110,13 @@ public final class FetchSessions {
             this.principal = connection.login().caller().principal();
             this.createdMs = nowMs;
             this.usedMs = nowMs;
+        }
+
+        void used(long nowMs) {
+            if ((nowMs - createdMs) / FULL_VISIT_MS != (usedMs - createdMs) / FULL_VISIT_MS) {
+                session.expireResults();
+            }
+            usedMs = nowMs;
         }
     }
 
@@ -142,7 +162,7 @@ public final class FetchSessions {
             close(request.sessionId(), connection);
             return epoch == NEW
                     ? begin(requests, byTopicId, connection)
-                    : new FetchPlan.Whole(requests);
+                    : withoutSession(requests, byTopicId, connection);
         }
         FetchSession session = find(request.sessionId(), connection);
         if (session == null) {
@@ -155,6 +175,55 @@ public final class FetchSessions {
             return new FetchPlan.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
         return goOn(session, requests, PartitionFetchRequest.forgotten(request), connection);
+    }
+
+    private FetchPlan withoutSession(
+            List<PartitionFetchRequest> requests, boolean byTopicId, KafkaConnection connection) {
+        if (requests.size() <= MAX_PARTITIONS_WITHOUT_IMPLICIT) {
+            return new FetchPlan.Whole(requests);
+        }
+        FetchSession session = admitImplicit(requests.size(), byTopicId, connection);
+        FetchPlan plan = session == null ? null : session.replace(requests);
+        if (plan == null) {
+            removeImplicit(connection);
+            return new FetchPlan.Whole(requests);
+        }
+        connection.whenClosed(this, () -> closed(connection));
+        return plan;
+    }
+
+    private synchronized @Nullable FetchSession admitImplicit(
+            int size, boolean byTopicId, KafkaConnection connection) {
+        long nowMs = clockMs.getAsLong();
+        Entry entry = implicit.get(connection);
+        if (entry == null) {
+            entry = new Entry(new FetchSession(NEW, byTopicId), connection, nowMs);
+        }
+        int total = implicitPartitions - entry.size + size;
+        if (entry.session.isByTopicId() != byTopicId
+                || size > limits.maxPartitionsOfOne
+                || (size > entry.size && partitions + total > maxPartitions())) {
+            return null;
+        }
+        implicitPartitions = total;
+        entry.size = size;
+        entry.used(nowMs);
+        implicit.putLast(connection, entry);
+        return entry.session;
+    }
+
+    private synchronized void removeImplicit(KafkaConnection connection) {
+        Entry entry = implicit.remove(connection);
+        if (entry != null) {
+            implicitPartitions -= entry.size;
+            ended.add(entry.session);
+        }
+    }
+
+    private void shrinkImplicit() {
+        while (!implicit.isEmpty() && partitions + implicitPartitions > maxPartitions()) {
+            removeImplicit(implicit.keySet().iterator().next());
+        }
     }
 
     private FetchPlan begin(
@@ -207,6 +276,7 @@ public final class FetchSessions {
 
     private void closed(KafkaConnection connection) {
         synchronized (this) {
+            removeImplicit(connection);
             Entry entry = byConnection.get(connection);
             if (entry != null) {
                 remove(entry);
@@ -236,12 +306,9 @@ public final class FetchSessions {
                 return false;
             }
             resize(entry, size);
+            shrinkImplicit();
         }
-        if ((nowMs - entry.createdMs) / FULL_VISIT_MS
-                != (entry.usedMs - entry.createdMs) / FULL_VISIT_MS) {
-            session.expireResults();
-        }
-        entry.usedMs = nowMs;
+        entry.used(nowMs);
         byId.putLast(session.id(), entry);
         byConnection.put(connection, entry);
         return true;
@@ -267,6 +334,7 @@ public final class FetchSessions {
     /** Drops sessions until the rest fit. Their consumers continue with a full request. */
     public void shrink() {
         synchronized (this) {
+            shrinkImplicit();
             while (partitions > maxPartitions()) {
                 remove(partitionsOfUsers.largest().flatMap(this::longestSilent).orElseThrow());
                 evictions++;
@@ -335,7 +403,7 @@ public final class FetchSessions {
 
     /** The estimated heap of all sessions. */
     public long heapBytes() {
-        return (long) partitions() * PARTITION_BYTES;
+        return ((long) partitions + implicitPartitions) * PARTITION_BYTES;
     }
 
     /** Number of sessions dropped to make room for others. */

@@ -75,6 +75,13 @@ public record PartitionFetchRequest(Key key, long offset, int maxBytes, int lead
         return keys;
     }
 
+    /** Compares two requests for one partition. */
+    boolean wantsSameAs(PartitionFetchRequest other) {
+        return offset == other.offset
+                && maxBytes == other.maxBytes
+                && leaderEpoch == other.leaderEpoch;
+    }
+
     /** Shares the equal key of an earlier request, so that a session keeps only one. */
     PartitionFetchRequest withKeyOf(PartitionFetchRequest earlier) {
         return new PartitionFetchRequest(earlier.key, offset, maxBytes, leaderEpoch);

@@ -49,6 +49,13 @@ public final class SessionPartition extends WatchedPartition {
         return name == null ? null : asked.named(name);
     }
 
+    /** Fills the entry of a partition that was not visited with the last response. */
+    PartitionData unchanged(PartitionData entry) {
+        return entry.setHighWatermark(highWatermark)
+                .setLastStableOffset(lastStableOffset)
+                .setLogStartOffset(logStartOffset);
+    }
+
     /** Whether a response has something new for the consumer. */
     boolean learns(PartitionData entry) {
         boolean rejected = entry.errorCode() != 0 || entry.preferredReadReplica() != NO_REPLICA;
