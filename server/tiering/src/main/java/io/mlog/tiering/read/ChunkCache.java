@@ -54,6 +54,13 @@ public final class ChunkCache {
     private final Timer timer;
     private final Map<TopicIdPartition, TreeMap<Long, Entry>> byOffset = new HashMap<>();
     private final Set<Entry> leastRecentFirst = new LinkedHashSet<>();
+
+    /** Every entry that is pinned or kept, and others until {@link #hasRoom} needs their space. */
+    private final Set<Entry> maybeInUse = new LinkedHashSet<>();
+
+    private long maybeInUseBytes;
+    private long maybeInUseHeapBytes;
+    private int brokenEntries;
     private final Object preparing = new Object();
     private boolean prepared; // guarded by preparing
     private long bytes;
@@ -141,6 +148,7 @@ public final class ChunkCache {
             return null;
         }
         entry.pins++;
+        addInUse(entry);
         return entry;
     }
 
@@ -165,6 +173,7 @@ public final class ChunkCache {
 
     /** The file of a pinned chunk is unreadable, so the chunk is downloaded again. */
     synchronized void discard(Entry entry) {
+        brokenEntries += entry.broken ? 0 : 1;
         entry.broken = true;
         unlist(entry);
     }
@@ -203,6 +212,7 @@ public final class ChunkCache {
             chunks.subMap(chunk.base(), chunk.end()).clear();
             chunks.put(chunk.base(), entry);
             leastRecentFirst.add(entry);
+            addInUse(entry);
             evicted = evict(false);
         }
         evicted.forEach(this::delete);
@@ -229,18 +239,36 @@ public final class ChunkCache {
 
     /** One wanted chunk always fits, however large its batch is. */
     private boolean hasRoom(Entry wanted, int divisor, @Nullable Entry earlier) {
-        long neededBytes = earlier == null ? 0 : earlier.chunk.bytes();
-        long neededHeap = earlier == null ? 0 : earlier.heapBytes();
+        long roomBytes = capacity() / divisor - wanted.chunk.bytes();
+        long roomHeap = mostHeapBytes.getAsLong() / divisor - wanted.heapBytes();
+        if (earlier != null) {
+            roomBytes -= earlier.chunk.bytes();
+            roomHeap -= earlier.heapBytes();
+        }
         long nowMs = timer.nowMs();
-        for (Entry each : leastRecentFirst) {
-            if (each.pins > 0 || each.keptUntilMs > nowMs) {
-                neededBytes += each.chunk.bytes();
-                neededHeap += each.heapBytes();
+        Iterator<Entry> oldest = maybeInUse.iterator();
+        while (maybeInUseBytes > roomBytes || maybeInUseHeapBytes > roomHeap) {
+            if (!oldest.hasNext()) {
+                return maybeInUse.isEmpty() && earlier == null && divisor == 1;
+            }
+            Entry each = oldest.next();
+            if (each.pins == 0 && each.keptUntilMs <= nowMs) {
+                oldest.remove();
+                countInUse(each, -1);
             }
         }
-        return (neededBytes == 0 && divisor == 1)
-                || (neededBytes + wanted.chunk.bytes() <= capacity() / divisor
-                        && neededHeap + wanted.heapBytes() <= mostHeapBytes.getAsLong() / divisor);
+        return true;
+    }
+
+    private void addInUse(Entry entry) {
+        if (maybeInUse.add(entry)) {
+            countInUse(entry, 1);
+        }
+    }
+
+    private void countInUse(Entry entry, long sign) {
+        maybeInUseBytes += sign * entry.chunk.bytes();
+        maybeInUseHeapBytes += sign * entry.heapBytes();
     }
 
     private long capacity() {
@@ -309,6 +337,9 @@ public final class ChunkCache {
         for (Iterator<Entry> all = leastRecentFirst.iterator(); all.hasNext(); ) {
             Entry each = all.next();
             boolean tooMuch = bytes > capacity || heapBytes() > heapLimit;
+            if (!tooMuch && brokenEntries == 0) {
+                break;
+            }
             if (each.pins == 0
                     && (each.broken || (tooMuch && (urgent || each.keptUntilMs <= nowMs)))) {
                 all.remove();
@@ -320,6 +351,10 @@ public final class ChunkCache {
     }
 
     private void forget(Entry entry) {
+        if (maybeInUse.remove(entry)) {
+            countInUse(entry, -1);
+        }
+        brokenEntries -= entry.broken ? 1 : 0;
         bytes -= entry.chunk.bytes();
         heapBytes.addAndGet(-entry.heapBytes());
         unlist(entry);

@@ -12,10 +12,8 @@ import io.mlog.tiering.objects.DataObject;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * Serves remote records from the cache, and downloads what is missing there. A download outlives
  * the fetch that started it, and is shared by all readers of its chunk. Any thread; {@link #read}
  * never waits for the store.
+ *
+ * <p>Each waiting reader is woken by a running download of its partition, by an entry of that
+ * partition that leaves the queue, or by the end of a failure. Other partitions do not wake it.
  */
 public final class RemoteReader {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReader.class);
@@ -49,8 +50,11 @@ public final class RemoteReader {
     /** How long a failed download is reported before it is repeated. */
     private static final long FAILURE_MS = 1000;
 
-    /** How long no download starts after the cache had no room. */
-    private static final long NO_ROOM_MS = 100;
+    /** How long no download starts after the cache had no room, or after a failure under load. */
+    private static final long PAUSE_MS = 100;
+
+    /** The reader of an older queue entry may have left, so it is woken to repeat its read. */
+    private static final long QUEUED_MS = 1000;
 
     private static final long WARNING_MS = 10_000;
 
@@ -65,21 +69,24 @@ public final class RemoteReader {
     // Guarded by this, which is taken before the cache's monitor.
     private final Set<Position> running = new HashSet<>();
     private final Map<Position, String> failures = new HashMap<>();
-    private final Map<TopicIdPartition, Set<Runnable>> waiting = new LinkedHashMap<>();
+    private final Map<TopicIdPartition, Set<Runnable>> waiting = new HashMap<>();
+    private final DownloadQueue queue = new DownloadQueue();
     private boolean paused;
     private boolean aheadPaused;
     private boolean quiet;
 
-    private record Position(TopicIdPartition partition, long offset) {}
+    record Position(TopicIdPartition partition, long offset) {}
 
     /**
      * The download of the chunk at a position.
      *
      * @param ahead how many chunks after it are wanted too
+     * @param missed null for read-ahead
      */
-    private record Wanted(Position at, long limitOffset, int ahead, boolean isReadAhead) {
+    private record Wanted(
+            Position at, long limitOffset, int ahead, DownloadQueue.@Nullable Entry missed) {
         Wanted next(long offset) {
-            return new Wanted(new Position(at.partition, offset), limitOffset, ahead - 1, true);
+            return new Wanted(new Position(at.partition, offset), limitOffset, ahead - 1, null);
         }
     }
 
@@ -123,15 +130,43 @@ public final class RemoteReader {
         if (failure != null) {
             return new Read.Failed(failure);
         }
-        if (!paused && cache.find(at.partition, at.offset) == null && !running.contains(at)) {
-            if (running.size() < MOST_DOWNLOADS) {
-                boolean sequential = cache.find(at.partition, at.offset - 1) != null;
-                start(new Wanted(at, range.limitOffset(), sequential ? CHUNKS_AHEAD : 0, false));
+        if (needsDownload(at)) {
+            var missed = new DownloadQueue.Entry(at, range.limitOffset(), timer.nowMs());
+            if (mayStart()) {
+                start(missed);
             } else {
-                pause();
+                queue.add(missed);
             }
         }
         return new Read.Pending();
+    }
+
+    private boolean needsDownload(Position at) {
+        return cache.find(at.partition, at.offset) == null
+                && !running.contains(at)
+                && !failures.containsKey(at);
+    }
+
+    private boolean mayStart() {
+        return !paused && running.size() < MOST_DOWNLOADS;
+    }
+
+    /** Starts queued downloads up to the limit. Called without the monitor. */
+    private void startQueued() {
+        while (true) {
+            DownloadQueue.Entry next;
+            synchronized (this) {
+                if (queue.isEmpty() || !mayStart()) {
+                    return;
+                }
+                next = queue.removeFirst();
+                if (timer.nowMs() - next.missedMs() < QUEUED_MS && needsDownload(next.at())) {
+                    start(next);
+                    continue;
+                }
+            }
+            wake(next.at().partition);
+        }
     }
 
     private Read hit(Range range, ChunkCache.Entry entry) throws IOException {
@@ -174,7 +209,7 @@ public final class RemoteReader {
                                 new Position(entry.partition, range.offset()),
                                 range.limitOffset(),
                                 ahead,
-                                true)
+                                null)
                         .next(entry.chunk.end()));
     }
 
@@ -199,20 +234,38 @@ public final class RemoteReader {
         }
     }
 
+    private void start(DownloadQueue.Entry missed) {
+        Position at = missed.at();
+        boolean sequential = cache.find(at.partition, at.offset - 1) != null;
+        start(new Wanted(at, missed.limitOffset(), sequential ? CHUNKS_AHEAD : 0, missed));
+    }
+
     private void start(Wanted wanted) {
+        queue.remove(wanted.at);
         running.add(wanted.at);
         downloads.execute(() -> run(wanted));
     }
 
     private void run(Wanted wanted) {
+        boolean hadRoom = true;
         try {
-            download(wanted);
+            hadRoom = download(wanted);
         } catch (IOException | RuntimeException failure) {
             failed(wanted.at, failure);
         }
         synchronized (this) {
             running.remove(wanted.at);
+            if (!hadRoom && wanted.missed != null) {
+                queue.addFirst(wanted.missed);
+                pause();
+                return;
+            }
+            if (!hadRoom) {
+                pauseAhead();
+            }
         }
+        // In this order, the woken readers do not overtake the queue.
+        startQueued();
         wake(wanted.at.partition);
     }
 
@@ -226,7 +279,8 @@ public final class RemoteReader {
         }
     }
 
-    private void download(Wanted wanted) throws IOException {
+    /** Returns false if the cache has no room. */
+    private boolean download(Wanted wanted) throws IOException {
         TopicIdPartition partition = wanted.at.partition;
         Extent object = index.objectOf(partition, pointers.of(partition), wanted.at.offset);
         if (object.bytes() < DataObject.CHUNK_BYTES) {
@@ -239,38 +293,27 @@ public final class RemoteReader {
                         .filter(each -> each.end() > wanted.at.offset)
                         .findFirst()
                         .orElseThrow();
-        ChunkCache.Entry entry = reserve(wanted, footer, chunk);
-        if (entry != null) {
-            startAhead(wanted.next(chunk.end()));
-            cache.fill(entry, file -> objects.download(partition, object, chunk, file));
-        }
-    }
-
-    /** Null if another download has the chunk, or the cache has no room. */
-    private ChunkCache.@Nullable Entry reserve(Wanted wanted, Footer footer, Footer.Chunk chunk)
-            throws IOException {
         ChunkCache.Entry entry =
                 cache.reserve(
-                        wanted.at.partition,
+                        partition,
                         wanted.at.offset,
                         chunk,
                         footer.abortedIn(chunk),
-                        wanted.isReadAhead);
-        if (entry == null && cache.find(wanted.at.partition, wanted.at.offset) == null) {
-            if (wanted.isReadAhead) {
-                pauseAhead();
-            } else {
-                pause();
-            }
+                        wanted.missed == null);
+        if (entry == null) {
+            // Another download may have the chunk.
+            return cache.find(partition, wanted.at.offset) != null;
         }
-        return entry;
+        startAhead(wanted.next(chunk.end()));
+        cache.fill(entry, file -> objects.download(partition, object, chunk, file));
+        return true;
     }
 
     private synchronized void pauseAhead() {
         if (!aheadPaused) {
             aheadPaused = true;
             timer.after(
-                    NO_ROOM_MS,
+                    PAUSE_MS,
                     () -> {
                         synchronized (this) {
                             aheadPaused = false;
@@ -279,22 +322,18 @@ public final class RemoteReader {
         }
     }
 
-    /** Readers that begin to wait during the pause are woken at its end. */
     private synchronized void pause() {
         if (!paused) {
             paused = true;
-            timer.after(NO_ROOM_MS, () -> downloads.execute(this::resume));
+            timer.after(PAUSE_MS, () -> downloads.execute(this::resume));
         }
     }
 
     private void resume() {
-        List<Runnable> woken = new ArrayList<>();
         synchronized (this) {
             paused = false;
-            waiting.values().forEach(woken::addAll);
-            waiting.clear();
         }
-        woken.forEach(Runnable::run);
+        startQueued();
     }
 
     private synchronized void failed(Position at, Exception failure) {
@@ -304,6 +343,10 @@ public final class RemoteReader {
                         ? String.valueOf(failure.getMessage())
                         : failure.toString();
         failures.put(at, problem);
+        if (!queue.isEmpty()) {
+            // This limits the rate of requests to a store that fails at once.
+            pause();
+        }
         timer.after(
                 FAILURE_MS,
                 () -> {
