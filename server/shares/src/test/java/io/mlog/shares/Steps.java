@@ -12,6 +12,10 @@ public final class Steps implements Executor, Timer {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(
                     Comparator.comparingLong(Task::atMs).thenComparingLong(Task::sequence));
+
+    /** How often the time was read. Each visit of a loaded partition does so. */
+    public int clockReads;
+
     private long nowMs = 1_000_000;
     private long sequence;
 
@@ -31,6 +35,7 @@ public final class Steps implements Executor, Timer {
 
     @Override
     public long nowMs() {
+        clockReads++;
         return nowMs;
     }
 

@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** What ShareFetch and ShareAcknowledge have in common: permissions, names and acknowledgements. */
 final class ShareCall {
@@ -37,6 +39,11 @@ final class ShareCall {
     private final ShareService shares;
     private final MetadataImage image;
     private final Map<String, Boolean> readable = new HashMap<>();
+
+    /** The last topic that was found readable. A topic's partitions usually follow each other. */
+    private @Nullable TopicImage lastTopic;
+
+    private Uuid lastTopicId = Uuid.ZERO_UUID;
     private volatile boolean revoked;
     private volatile AccessImage checked;
 
@@ -90,8 +97,26 @@ final class ShareCall {
      * messages name nothing, because a response may repeat them for each of its entries.
      */
     TopicPartition resolve(PartitionKey key) {
+        if (lastTopic == null || !key.topicId().equals(lastTopicId)) {
+            lastTopic = readableTopic(key.topicId());
+            lastTopicId = key.topicId();
+        }
+        if (!key.isIn(lastTopic)) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic has no such partition");
+        }
+        return new TopicPartition(lastTopic.name(), key.partition());
+    }
+
+    /** The reverse of {@link #resolve}. Any thread. */
+    PartitionKey keyOf(TopicPartition name) {
+        return new PartitionKey(
+                TopicIds.uuid(image.topic(name.topic()).orElseThrow().id()), name.partition());
+    }
+
+    private TopicImage readableTopic(Uuid id) {
         TopicImage topic =
-                image.topic(TopicIds.of(key.topicId()))
+                image.topic(TopicIds.of(id))
                         .orElseThrow(() ->
                                 new MlogException(
                                         ErrorCode.UNKNOWN_TOPIC_ID,
@@ -102,11 +127,7 @@ final class ShareCall {
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                     Errors.TOPIC_AUTHORIZATION_FAILED.message());
         }
-        if (!key.isIn(topic)) {
-            throw new MlogException(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic has no such partition");
-        }
-        return new TopicPartition(topic.name(), key.partition());
+        return topic;
     }
 
     /** Whether a fetch that was allowed to read these partitions still is. Any thread. */

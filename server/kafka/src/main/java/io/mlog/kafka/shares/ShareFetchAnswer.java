@@ -13,10 +13,10 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.Services;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.NodeEndpoint;
@@ -33,7 +33,6 @@ final class ShareFetchAnswer {
     private final Call call;
     private final Services services;
     private final Map<PartitionKey, PartitionData> entries = new LinkedHashMap<>();
-    private final Map<TopicPartition, PartitionKey> keys = new LinkedHashMap<>();
 
     ShareFetchAnswer(ShareCall share, Call call, Services services) {
         this.share = share;
@@ -43,14 +42,15 @@ final class ShareFetchAnswer {
 
     /** Returns the partitions that can be read; the response reports the others. */
     List<TopicPartition> resolve(List<PartitionKey> wanted) {
+        List<TopicPartition> readable = new ArrayList<>(wanted.size());
         for (PartitionKey key : wanted) {
             try {
-                keys.put(share.resolve(key), key);
+                readable.add(share.resolve(key));
             } catch (MlogException e) {
                 entry(key).setErrorCode(fetchError(e.code())).setErrorMessage(e.reason());
             }
         }
-        return List.copyOf(keys.keySet());
+        return readable;
     }
 
     /** Responds, and passes on or releases the slices. */
@@ -95,7 +95,7 @@ final class ShareFetchAnswer {
     }
 
     private void add(AcquiredRecords result) {
-        PartitionData entry = entry(Objects.requireNonNull(keys.get(result.partition())));
+        PartitionData entry = entry(share.keyOf(result.partition()));
         entry.setErrorCode(fetchError(result.error())).setErrorMessage(result.message());
         if (result.records().sizeBytes() > 0) {
             entry.setRecords(new SliceRecords(result.records()));

@@ -41,6 +41,7 @@ public final class Deliveries {
 
     private final DeliveryContext context;
     private final LoadedPartitions loaded;
+    private final KeptPartitions kept;
     private boolean ticking;
     private boolean closed;
 
@@ -61,11 +62,12 @@ public final class Deliveries {
                         new DeliveryTotals(),
                         new MissedRecords(broker));
         loaded = new LoadedPartitions(context);
+        kept = new KeptPartitions(context);
     }
 
     /** See {@link ShareService#fetch}. */
     public WaitingFetch fetch(ShareFetchCommand command, Consumer<List<AcquiredRecords>> done) {
-        PendingFetch fetch = new PendingFetch(context, command, done);
+        PendingFetch fetch = new PendingFetch(context, kept, command, done);
         context.owner()
                 .execute(() -> {
                     if (command.opening()) {
@@ -118,14 +120,17 @@ public final class Deliveries {
     }
 
     private void start(PendingFetch fetch, ShareFetchCommand command) {
-        List<GroupPartition> usable = new ArrayList<>();
+        FetchPartitions known = kept.take(command);
+        if (known != null) {
+            fetch.start(known, List.of());
+            return;
+        }
+        FetchPartitions usable = new FetchPartitions(context);
         List<AcquiredRecords> errors = new ArrayList<>();
         for (TopicPartition name : new LinkedHashSet<>(command.partitions())) {
             try {
                 checkMemberId(command.memberId());
-                GroupPartition partition = open(lead(command.group(), name), command.principal());
-                partition.add(fetch);
-                usable.add(partition);
+                usable.add(open(lead(command.group(), name), command.principal()));
             } catch (MlogException e) {
                 // A partition that waits for its turn returns no records meanwhile.
                 if (e.code() != ErrorCode.POLICY_VIOLATION || !loaded.takeTurns()) {
@@ -293,8 +298,7 @@ public final class Deliveries {
 
     private void tick() {
         ticking = false;
-        loaded.all().forEach(GroupPartition::tick);
-        loaded.dropIdle(IDLE_MS);
+        loaded.tick();
         keepTicking();
     }
 

@@ -44,6 +44,7 @@ final class GroupPartition {
     private final Lead lead;
     private final GroupSettings settings;
     private final DeliveryMemory.Account memory;
+    private final Consumer<GroupPartition> onActive;
     private final Consumer<GroupPartition> onClose;
     private final CompletableFuture<StateLoad.Loaded> load;
     private final CompletableFuture<RecordStates> loaded = new CompletableFuture<>();
@@ -89,11 +90,18 @@ final class GroupPartition {
         }
     }
 
+    /**
+     * Begins to load the state.
+     *
+     * @param onActive asks for calls of {@link #tick}
+     */
     GroupPartition(
             DeliveryContext context,
             Lead lead,
             DeliveryMemory.Account memory,
+            Consumer<GroupPartition> onActive,
             Consumer<GroupPartition> onClose) {
+        this.onActive = onActive;
         this.context = context;
         this.lead = lead;
         this.memory = memory;
@@ -155,6 +163,11 @@ final class GroupPartition {
         return closed == null && (states == null || reading || awaitsLease || wakePending);
     }
 
+    /** Whether it waits for its state or for the log, so that reading is useless until it wakes. */
+    boolean isQuiet() {
+        return closed == null && (states == null || isAtEnd(states.fetchOffset()));
+    }
+
     /** Whether the next record is being downloaded from the remote store. */
     boolean isDownloading() {
         return closed == null && downloading;
@@ -181,7 +194,9 @@ final class GroupPartition {
             return null;
         }
         long offset = states == null ? -1 : states.fetchOffset();
-        pollOnTick |= offset < 0 && memory.room() == 0;
+        if (offset < 0 && memory.room() == 0) {
+            pollSoon();
+        }
         if (offset < 0) {
             forgetProblem();
         }
@@ -237,6 +252,7 @@ final class GroupPartition {
      */
     @Nullable AcquiredRecords acquire(Read read, ShareFetchCommand fetch, int maxRecords) {
         AcquiredRecords result = null;
+        activate();
         forgetProblem();
         try {
             result = states == null ? null : acquire(states, read, fetch, maxRecords);
@@ -281,7 +297,7 @@ final class GroupPartition {
         if (acquired != null || read.offset != current.fetchOffset()) {
             wake();
         } else {
-            pollOnTick = true;
+            pollSoon();
         }
         return acquired;
     }
@@ -309,7 +325,7 @@ final class GroupPartition {
                 storageProblem = problem;
             }
         }
-        pollOnTick = true;
+        pollSoon();
         return null;
     }
 
@@ -366,7 +382,7 @@ final class GroupPartition {
         if (error == ErrorCode.NONE || error == ErrorCode.STORAGE_ERROR) {
             wakeNow();
         } else {
-            pollOnTick = true;
+            pollSoon();
         }
     }
 
@@ -374,10 +390,13 @@ final class GroupPartition {
         if (watch != null) {
             watch.fetch.cancel();
             watch = null;
+            // Its end may be on the way, and would have woken the waiters.
+            pollSoon();
         }
     }
 
     private void wake() {
+        activate();
         awaitsLease = false;
         if (!wakePending && !waiters.isEmpty()) {
             wakePending = true;
@@ -392,7 +411,20 @@ final class GroupPartition {
 
     // ---- upkeep
 
-    void tick() {
+    /** Called with everything that can add a lock, a write or a retry, or move the start offset. */
+    private void activate() {
+        if (closed == null) {
+            onActive.accept(this);
+        }
+    }
+
+    private void pollSoon() {
+        pollOnTick = true;
+        activate();
+    }
+
+    /** Returns whether a further tick is needed. */
+    boolean tick() {
         if (states != null) {
             guard(states::tick);
         }
@@ -400,6 +432,7 @@ final class GroupPartition {
             pollOnTick = false;
             wake();
         }
+        return states != null && states.needsTick();
     }
 
     void follow(MetadataImage image) {
@@ -423,6 +456,7 @@ final class GroupPartition {
     void guard(Runnable step) {
         try {
             if (closed == null) {
+                activate();
                 step.run();
             }
         } catch (RuntimeException e) {

@@ -6,9 +6,11 @@ import io.mlog.services.UserParts;
 import io.mlog.shares.state.StateKey;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +24,9 @@ final class LoadedPartitions {
     /** How long a partition stays loaded before it gives way to another. */
     static final long TURN_MS = 5_000;
 
+    /** How often unused partitions are looked for. */
+    private static final long SWEEP_MS = 5_000;
+
     private static final long WARN_EVERY_MS = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
     private static final Comparator<Entry> EVICTION_ORDER =
@@ -30,7 +35,9 @@ final class LoadedPartitions {
 
     private final DeliveryContext context;
     private final Map<StateKey, Entry> entries = new HashMap<>();
+    private final Set<GroupPartition> active = new LinkedHashSet<>();
     private final UserParts users = new UserParts();
+    private long sweptMs;
     private long lastEvictionMs = Long.MIN_VALUE;
     private long lastWarningMs = Long.MIN_VALUE;
     private long lastTurnMs = Long.MIN_VALUE;
@@ -39,6 +46,7 @@ final class LoadedPartitions {
 
     LoadedPartitions(DeliveryContext context) {
         this.context = context;
+        sweptMs = context.nowMs();
     }
 
     @Nullable GroupPartition get(StateKey key) {
@@ -61,7 +69,8 @@ final class LoadedPartitions {
      */
     GroupPartition load(Lead lead, String principal) {
         GroupPartition partition =
-                new GroupPartition(context, lead, admit(lead, principal), this::forget);
+                new GroupPartition(
+                        context, lead, admit(lead, principal), active::add, this::forget);
         entries.put(lead.key(), new Entry(partition, principal, context.nowMs()));
         users.add(principal, 1);
         context.totals().partitions.set(entries.size());
@@ -144,7 +153,20 @@ final class LoadedPartitions {
         }
     }
 
-    void dropIdle(long forMs) {
+    /** Expires locks and confirmations, and unloads the partitions that are no longer used. */
+    void tick() {
+        if (context.nowMs() - sweptMs >= SWEEP_MS) {
+            sweptMs = context.nowMs();
+            dropIdle(Deliveries.IDLE_MS);
+        }
+        for (GroupPartition partition : List.copyOf(active)) {
+            if (!partition.tick()) {
+                active.remove(partition);
+            }
+        }
+    }
+
+    private void dropIdle(long forMs) {
         all().stream()
                 .filter(partition -> partition.isIdle(forMs))
                 .forEach(LoadedPartitions::unload);
@@ -158,6 +180,7 @@ final class LoadedPartitions {
     }
 
     private void forget(GroupPartition partition) {
+        active.remove(partition);
         Entry entry = entries.get(partition.lead().key());
         if (entry != null && entry.partition.equals(partition)) {
             entries.remove(partition.lead().key());

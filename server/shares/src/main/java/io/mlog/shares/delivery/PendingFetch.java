@@ -2,23 +2,25 @@ package io.mlog.shares.delivery;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.services.AcquiredRecords;
-import io.mlog.services.MemoryKind;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import io.mlog.shares.delivery.GroupPartition.Read;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One share fetch until its response. It passes over its partitions, and waits for them to wake it
- * if it has acquired nothing. A pass is suspended while a read waits for the disk.
+ * One share fetch until its response. It passes over its marked partitions, and waits for them to
+ * wake it if it has acquired nothing. A pass is suspended while a read waits for the disk.
  */
-final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
+final class PendingFetch implements WaitingFetch {
     /**
      * After its own wait, a fetch waits so much longer for a partition that is about to be ready.
      */
@@ -30,15 +32,11 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
      */
     private static final long DOWNLOAD_GRACE_MS = 3_000;
 
-    /** A fetch of more partitions counts against the budget while it waits. */
-    private static final int UNCOUNTED_PARTITIONS = 16;
-
-    private static final int WAITING_PARTITION_BYTES = 100;
-
     /** More cannot be in flight in a partition, and Kafka's arithmetic does not overflow. */
     private static final int MAX_RECORDS = 1 << 20;
 
     private final DeliveryContext context;
+    private final KeptPartitions kept;
     private final ShareFetchCommand command;
     private final Consumer<List<AcquiredRecords>> done;
     private final long deadlineMs;
@@ -47,39 +45,42 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
     /** Reads of this pass that together have fewer than {@code minBytes}. */
     private final List<Read> held = new ArrayList<>();
 
-    private List<GroupPartition> partitions = List.of();
+    private FetchPartitions partitions;
     private Timer.@Nullable Cancellable timeout;
     private volatile boolean cancelled;
     private boolean started;
     private boolean finished;
     private boolean passing;
     private boolean wokenMeanwhile;
-    private boolean firstPass = true;
+    private boolean readsAtEnd;
     private int next;
     private long foundBytes;
     private long bytesLeft;
     private int recordsLeft;
-    private long countedBytes;
 
     /** Any thread. */
     PendingFetch(
             DeliveryContext context,
+            KeptPartitions kept,
             ShareFetchCommand command,
             Consumer<List<AcquiredRecords>> done) {
         this.context = context;
         this.command = command;
         this.done = done;
+        this.kept = kept;
+        partitions = new FetchPartitions(context);
+        readsAtEnd = !KeptPartitions.reliesOnMarks(command);
         deadlineMs = context.nowMs() + command.maxWaitMs();
         bytesLeft = command.maxBytes();
         recordsLeft = Math.min(command.maxRecords(), MAX_RECORDS);
     }
 
     /** Starts with the usable partitions, and the errors of the others. */
-    void start(List<GroupPartition> usable, List<AcquiredRecords> errors) {
+    void start(FetchPartitions usable, List<AcquiredRecords> errors) {
         started = true;
         partitions = usable;
         results.addAll(errors);
-        partitions.forEach(partition -> partition.add(this));
+        partitions.beginFetch(this::attempt);
         attempt();
     }
 
@@ -90,8 +91,7 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
         context.owner().execute(this::attempt);
     }
 
-    @Override
-    public void attempt() {
+    private void attempt() {
         if (passing) {
             wokenMeanwhile = true;
         } else if (started && !finished) {
@@ -103,16 +103,15 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
     }
 
     private void pass() {
-        while (!cancelled && next < partitions.size() && recordsLeft > 0 && bytesLeft > 0) {
+        while (!cancelled && recordsLeft > 0 && bytesLeft > 0) {
+            next = partitions.nextMarked(next);
+            if (next >= partitions.size()) {
+                break;
+            }
+            FetchPartitions.Slot slot = partitions.at(next++);
             CompletableFuture<Read> read =
-                    partitions
-                            .get(next++)
-                            .read(
-                                    this,
-                                    firstPass,
-                                    recordsLeft,
-                                    command.minBytes(),
-                                    (int) bytesLeft);
+                    slot.partition.read(
+                            slot, readsAtEnd, recordsLeft, command.minBytes(), (int) bytesLeft);
             if (read != null && !read.isDone()) {
                 context.whenDone(
                         read,
@@ -124,6 +123,8 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
             }
             if (read != null) {
                 take(read.join());
+            } else if (slot.partition.isQuiet()) {
+                slot.unmark();
             }
         }
         endPass();
@@ -169,8 +170,10 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
         held.forEach(read -> read.partition().discard(read));
         held.clear();
         passing = false;
-        firstPass = false;
-        partitions.forEach(this::reportIfClosed);
+        readsAtEnd = false;
+        if (partitions.hasClosed()) {
+            reportClosed();
+        }
         if (cancelled || !results.isEmpty() || recordsLeft <= 0 || bytesLeft <= 0) {
             finish();
         } else if (wokenMeanwhile) {
@@ -181,22 +184,23 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
         }
     }
 
-    private void reportIfClosed(GroupPartition partition) {
-        MlogException reason = partition.closed();
-        if (reason != null
-                && results.stream()
-                        .noneMatch(each -> each.partition().equals(partition.lead().partition()))) {
-            results.add(
-                    AcquiredRecords.failed(
-                            partition.lead().partition(), reason.code(), reason.reason()));
+    private void reportClosed() {
+        Set<TopicPartition> reported =
+                results.stream().map(AcquiredRecords::partition).collect(Collectors.toSet());
+        for (GroupPartition partition : partitions.all().toList()) {
+            MlogException reason = partition.closed();
+            TopicPartition name = partition.lead().partition();
+            if (reason != null && !reported.contains(name)) {
+                results.add(AcquiredRecords.failed(name, reason.code(), reason.reason()));
+            }
         }
     }
 
     private void await() {
         long nowMs = context.nowMs();
         long untilMs = nowMs >= deadlineMs ? deadlineMs + graceMs() : deadlineMs;
-        if (nowMs >= untilMs || !hasMemoryToWait()) {
-            partitions.forEach(this::reportIfUnreadable);
+        if (nowMs >= untilMs || !partitions.hasMemoryToWait()) {
+            partitions.all().forEach(this::reportIfUnreadable);
             finish();
         } else if (timeout == null) {
             timeout =
@@ -210,10 +214,10 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
     }
 
     private long graceMs() {
-        if (partitions.stream().anyMatch(GroupPartition::isDownloading)) {
+        if (partitions.all().anyMatch(GroupPartition::isDownloading)) {
             return DOWNLOAD_GRACE_MS;
         }
-        return partitions.stream().anyMatch(GroupPartition::isBusy) ? GRACE_MS : 0;
+        return partitions.all().anyMatch(GroupPartition::isBusy) ? GRACE_MS : 0;
     }
 
     private void reportIfUnreadable(GroupPartition partition) {
@@ -225,26 +229,13 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
         }
     }
 
-    /** A request of a few bytes can wait for thousands of partitions of its session. */
-    private boolean hasMemoryToWait() {
-        if (partitions.size() <= UNCOUNTED_PARTITIONS || countedBytes > 0) {
-            return true;
-        }
-        long bytes = (long) WAITING_PARTITION_BYTES * partitions.size();
-        countedBytes =
-                context.broker().memory().addWithinShare(MemoryKind.WAITING_REQUESTS, bytes)
-                        ? bytes
-                        : 0;
-        return countedBytes > 0;
-    }
-
     private void finish() {
         finished = true;
         if (timeout != null) {
             timeout.cancel();
         }
-        partitions.forEach(partition -> partition.remove(this));
-        context.broker().memory().add(MemoryKind.WAITING_REQUESTS, -countedBytes);
+        partitions.endFetch();
+        kept.giveBack(command, partitions);
         if (!cancelled || results.stream().anyMatch(each -> each.error() == ErrorCode.NONE)) {
             done.accept(results);
         }

@@ -376,6 +376,10 @@ final class RecordStates implements StateWrites.Listener {
         }
     }
 
+    boolean needsTick() {
+        return !isAtRest() || partition.startOffset() > writes.storedStartOffset();
+    }
+
     /** Whether the store has everything, so that dropping this object loses nothing. */
     boolean isAtRest() {
         return locks.size() == 0
@@ -402,7 +406,10 @@ final class RecordStates implements StateWrites.Listener {
                         locks.size() == 0
                                 && start > partition.startOffset()
                                 && start > partition.nextFetchOffset())
-                .ifPresent(this::skipDeleted);
+                .ifPresent(start -> {
+                    skipDeleted(start);
+                    changed.run();
+                });
         long highWatermark = log.map(LogSummary::highWatermark).orElse(0L);
         RecordCensus census = new RecordCensus(partition, locks.remainingMs());
         boolean noMemory = memory.room() == 0;
