@@ -11,6 +11,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.PartitionWatchers;
 import io.mlog.storage.log.PartitionLog;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,6 +28,14 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaState {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    /**
+     * More waiting fetches than this are served by the timer's thread, after a short delay. Their
+     * responses would otherwise hold up the producers' responses and the journal's next round.
+     */
+    private static final int MOST_READERS_AT_ONCE = 64;
+
+    private static final long MANY_READERS_DELAY_MS = 1;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final DeferredActions actions = new DeferredActions();
@@ -464,7 +473,14 @@ final class ReplicaState {
 
     void wakeConsumers() {
         watchers.mark();
-        watchers.wake(actions::add);
+        List<Runnable> wakeUps = watchers.takeWakeUps();
+        if (wakeUps.size() > MOST_READERS_AT_ONCE && stopped == null) {
+            defer(() ->
+                    context.timer()
+                            .after(MANY_READERS_DELAY_MS, () -> wakeUps.forEach(Runnable::run)));
+        } else {
+            wakeUps.forEach(actions::add);
+        }
         consumers.wakeAll();
     }
 

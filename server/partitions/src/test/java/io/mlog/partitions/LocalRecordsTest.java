@@ -66,6 +66,22 @@ class LocalRecordsTest {
     }
 
     @Test
+    void theFlushAcknowledgesTheProducerAndLeavesManyReadersToTheTimer() {
+        for (int i = 0; i < 500; i++) {
+            broker.fetch(10_000, 1, FIRST, 0);
+        }
+        broker.produce(Acks.ALL, FIRST, "a");
+        broker.flush(FIRST);
+        assertThat(produced().error()).isEqualTo(ErrorCode.NONE);
+        assertThat(broker.fetched).isEmpty();
+
+        broker.timer.pass(1);
+        assertThat(broker.fetched)
+                .hasSize(500)
+                .allMatch(each -> each.getFirst().records().sizeBytes() > 0);
+    }
+
+    @Test
     void acksLeaderIsAnsweredByTheAppendButConsumersWaitForTheFlush() {
         broker.produce(Acks.LEADER, FIRST, "a");
         assertThat(produced().baseOffset()).isZero();

@@ -2,7 +2,6 @@ package io.mlog.services;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,7 @@ public final class PartitionWatchers {
         return changes;
     }
 
-    /** Marks the partition for every consumer. Call {@link #wake} afterwards. */
+    /** Marks the partition for every consumer. Call {@link #takeWakeUps} afterwards. */
     public synchronized void mark() {
         changes++;
         for (WatchedPartition each = first; each != null; each = each.next) {
@@ -32,10 +31,11 @@ public final class PartitionWatchers {
         }
     }
 
-    /** Passes on the wake-ups of the marked fetches, which must run when no lock is held. */
-    public synchronized void wake(Consumer<Runnable> later) {
-        woken.forEach(later);
+    /** The wake-ups of the marked fetches, which must run when no lock is held. */
+    public synchronized List<Runnable> takeWakeUps() {
+        List<Runnable> taken = woken.isEmpty() ? List.of() : List.copyOf(woken);
         woken.clear();
+        return taken;
     }
 
     synchronized void add(WatchedPartition watcher, long seen) {
