@@ -124,13 +124,18 @@ final class FetchOperation implements WaitingFetch {
 
     /**
      * Whether the read would probably not wait for the disk. Does not block; a very large fetch
-     * counts as not at hand, since the check would take long, too.
+     * counts as not at hand, since the check would take long, too. The check of a recent tail needs
+     * no system call, so it does not count.
      */
     private boolean areRecordsAtHand() {
+        long nowMs = timer.nowMs();
         int asked = 0;
         for (FetchedPart part : parts) {
-            if (part.isBehind() && (++asked > MOST_ASKED || !part.areRecordsAtHand())) {
-                return false;
+            if (part.isBehind()) {
+                asked += part.isInRecentTail(nowMs) ? 0 : 1;
+                if (asked > MOST_ASKED || !part.areRecordsAtHand()) {
+                    return false;
+                }
             }
         }
         return true;

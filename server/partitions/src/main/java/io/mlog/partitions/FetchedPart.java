@@ -168,6 +168,11 @@ final class FetchedPart implements RemoteWait {
         return partition != null && wanted.offset() < partition.log().logEndOffset();
     }
 
+    boolean isInRecentTail(long nowMs) {
+        Partition partition = partitions.find(wanted.partition());
+        return partition != null && partition.reader().isInRecentTail(wanted.offset(), nowMs);
+    }
+
     boolean areRecordsAtHand() {
         Partition partition = partitions.find(wanted.partition());
         return partition != null

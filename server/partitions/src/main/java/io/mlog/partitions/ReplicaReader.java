@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * memory. All other methods take the partition's lock, unless they say otherwise.
  */
 final class ReplicaReader implements FetchSource {
+    private static final long RECENT_MS = 5000;
+    private static final int TAIL_BYTES = 32 << 10;
+
     private final ReplicaState replica;
 
     ReplicaReader(ReplicaState replica) {
@@ -117,6 +120,12 @@ final class ReplicaReader implements FetchSource {
      */
     boolean areTransactionsAtHand(long offset) {
         return replica.log().stable().isAtHand(offset, replica.firstTransactional());
+    }
+
+    /** Whether only a few bytes follow the offset, and the last of them are new. Takes no lock. */
+    boolean isInRecentTail(long offset, long nowMs) {
+        return replica.advancedMs() >= nowMs - RECENT_MS
+                && replica.log().estimateBytesFrom(offset) <= TAIL_BYTES;
     }
 
     /** Makes them known; blocks on the disk, and takes no lock. */

@@ -62,6 +62,8 @@ final class ReplicaState {
     private volatile long firstTransactional;
     private volatile long toldHighWatermark = HighWatermark.UNKNOWN;
 
+    private volatile long advancedMs = Long.MIN_VALUE;
+
     /** Null until this replica first has to save its log start offset. */
     private @Nullable LogStartFlush logStartFlush;
 
@@ -391,6 +393,11 @@ final class ReplicaState {
         return highWatermark;
     }
 
+    /** When the high watermark last rose, by the timer's clock. Any thread. */
+    long advancedMs() {
+        return advancedMs;
+    }
+
     /** First offset that no consumer may read. Any thread. */
     long readableEnd() {
         return readableEnd;
@@ -437,6 +444,9 @@ final class ReplicaState {
         long stable = producers.advance(value);
         if (value == readableEnd && stable == stableEnd && told == toldHighWatermark) {
             return false;
+        }
+        if (value > readableEnd) {
+            advancedMs = context.timer().nowMs();
         }
         everTold |= known;
         firstTransactional = firstTransactionalBelow(value);

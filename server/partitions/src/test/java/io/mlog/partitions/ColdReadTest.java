@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
+import io.mlog.services.FetchCommand;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.WaitingFetch;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,18 @@ class ColdReadTest {
 
         assertThat(broker.elsewhere).isEmpty();
         assertThat(broker.fetched).hasSize(2);
+    }
+
+    @Test
+    void manyPartitionsAreReadByTheCallerOnlyIfTheirRecordsAreRecent() {
+        var tail = FetchCommand.PartitionFetch.ofConsumer(FIRST, 1, 1000, FetchCommand.NO_EPOCH);
+        var wide = FetchCommand.ofConsumer(0, 1, 1 << 20, Collections.nCopies(200, tail));
+        broker.records.fetch(wide, broker.fetched::add);
+        assertThat(broker.elsewhere).isEmpty();
+
+        broker.timer.pass(60_000);
+        broker.records.fetch(wide, broker.fetched::add);
+        assertThat(broker.elsewhere).hasSize(1);
     }
 
     @Test
