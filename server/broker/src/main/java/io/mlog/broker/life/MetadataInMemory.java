@@ -217,7 +217,8 @@ final class MetadataInMemory implements MetadataLog, MetadataQuorum, SharedMetad
     /** A broker that has registered since {@code present} was added by that. */
     @Override
     public CompletableFuture<Void> change(QuorumView present, QuorumChange change) {
-        return change instanceof QuorumChange.AddListener added && view().isVoter(added.peer())
+        return change instanceof QuorumChange.AddListeners added
+                        && added.peers().keySet().stream().allMatch(view()::isVoter)
                 ? CompletableFuture.completedFuture(null)
                 : refused(
                         "the quorum of an in-memory cluster always consists of its registered brokers");

@@ -57,7 +57,8 @@ public final class IsrProposalSender implements IsrProposals {
             }
             case CommandResult.Done done ->
                     LOG.error(
-                            "internal error: unexpected result of ISR changes: {}", done.outcome());
+                            "internal error: the result of ISR changes has the unexpected type {}",
+                            done.outcome().getClass().getSimpleName());
             case CommandResult.Refused refused ->
                     LOG.info(
                             "the controller rejected {}: {}",

@@ -135,7 +135,7 @@ class ClusterInMemoryTest {
         assertThatThrownBy(() ->
                         quorum.change(
                                         quorum.view(),
-                                        new QuorumChange.AddListener(other, cluster.raftAddress()))
+                                        new QuorumChange.AddListeners(other, cluster.raftAddress()))
                                 .join())
                 .cause()
                 .isInstanceOfSatisfying(

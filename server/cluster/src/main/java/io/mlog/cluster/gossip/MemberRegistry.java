@@ -142,7 +142,8 @@ final class MemberRegistry implements AutoCloseable {
             try {
                 listener.accept(event);
             } catch (RuntimeException e) {
-                LOG.error("a gossip listener failed on event {}", event, e);
+                LOG.error(
+                        "a gossip listener failed on news of node {}", event.member().nodeId(), e);
             }
         }
     }

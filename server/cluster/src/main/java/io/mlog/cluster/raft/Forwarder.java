@@ -203,9 +203,9 @@ final class Forwarder {
                             others.outcomes().size());
             case QuorumReply.Committed _, QuorumReply.Known _ ->
                     LOG.warn(
-                            "unexpected response from {} to forwarded commands: {}",
+                            "the response from {} to forwarded commands has the unexpected type {}",
                             leader.peer(),
-                            reply);
+                            reply.getClass().getSimpleName());
         }
     }
 

@@ -171,14 +171,15 @@ final class RatisQuorum {
         List<RaftPeer> newVoters = new ArrayList<>(voters);
         List<RaftPeer> newListeners = new ArrayList<>(listeners);
         switch (change) {
-            case QuorumChange.AddListener(PeerId peer, HostPort address) -> {
-                lines.remember(peer, address);
-                newListeners.add(
-                        RaftPeer.newBuilder()
-                                .setId(RaftIds.of(peer))
-                                .setAddress(address.toString())
-                                .build());
-            }
+            case QuorumChange.AddListeners(var peers) ->
+                    peers.forEach((peer, address) -> {
+                        lines.remember(peer, address);
+                        newListeners.add(
+                                RaftPeer.newBuilder()
+                                        .setId(RaftIds.of(peer))
+                                        .setAddress(address.toString())
+                                        .build());
+                    });
             case QuorumChange.Promote(var promoted) ->
                     promoted.forEach(peer -> newVoters.add(taken(peer, newListeners)));
             case QuorumChange.Remove(PeerId peer) -> {
@@ -222,8 +223,9 @@ final class RatisQuorum {
 
     /** Ratis itself would take a new listener for one that is still being added. */
     private void made(QuorumChange change) {
-        if (change instanceof QuorumChange.AddListener added) {
-            followers.info(added.peer()).ifPresent(RatisInternals::caughtUp);
+        if (change instanceof QuorumChange.AddListeners(var peers)) {
+            peers.keySet()
+                    .forEach(peer -> followers.info(peer).ifPresent(RatisInternals::caughtUp));
         }
     }
 
@@ -248,7 +250,7 @@ final class RatisQuorum {
         if (cause instanceof ReconfigurationTimeoutException) {
             return new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the peer to be added is not responding or not catching up");
+                    "a node to be added is not responding or not catching up");
         }
         if (cause instanceof NotLeaderException || cause instanceof TimeoutException) {
             return new MlogException(

@@ -37,7 +37,10 @@ public final class VoterReconciler implements AutoCloseable {
     private final Supplier<Map<PeerId, HostPort>> present;
     private final Supplier<VoterPreferences> preferences;
     private final Semaphore due = new Semaphore(0);
-    private final Map<PeerId, Long> failedNanos = new HashMap<>();
+
+    /** When each peer that could not be added may be tried again. */
+    private final Map<PeerId, Long> retryNanos = new HashMap<>();
+
     private final Thread thread;
 
     private VoterReconciler(
@@ -119,13 +122,14 @@ public final class VoterReconciler implements AutoCloseable {
     /** Whether a step was made, so that there may be another one. */
     private boolean step() throws InterruptedException {
         QuorumView view = quorum.view();
+        Set<PeerId> registered = belonging.get();
         Optional<VoterPlan.Step> next =
-                VoterPlan.next(view, belonging.get(), presentAndWilling(), preferences.get());
+                VoterPlan.next(view, registered, addable(view, registered), preferences.get());
         if (next.isEmpty()) {
             return false;
         }
         VoterPlan.Step step = next.get();
-        LOG.info("metadata quorum: {}: {}", step.why(), step);
+        LOG.info("metadata quorum: {}, because {}", step.action(), step.why());
         try {
             switch (step) {
                 case VoterPlan.Step.Change(QuorumChange change, String why) ->
@@ -136,24 +140,42 @@ public final class VoterReconciler implements AutoCloseable {
             return true;
         } catch (ExecutionException | TimeoutException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            LOG.warn("metadata quorum: {} failed: {}", step, cause.getMessage());
+            LOG.warn(
+                    "metadata quorum: {} failed and will be retried: {}",
+                    step.action(),
+                    cause.getMessage());
             leaveAlone(step);
             return false;
         }
     }
 
-    /** One that cannot be added must not keep others from it. */
+    /** A failed addition of several peers does not show which one is at fault. */
     private void leaveAlone(VoterPlan.Step step) {
-        if (step instanceof VoterPlan.Step.Change(QuorumChange.AddListener added, String why)) {
-            failedNanos.put(added.peer(), System.nanoTime());
+        if (step instanceof VoterPlan.Step.Change(QuorumChange.AddListeners(var peers), _)) {
+            long dueNanos = System.nanoTime() + (peers.size() == 1 ? LEFT_ALONE_NANOS : 0);
+            peers.keySet().forEach(peer -> retryNanos.put(peer, dueNanos));
         }
     }
 
-    private Map<PeerId, HostPort> presentAndWilling() {
-        long now = System.nanoTime();
-        failedNanos.values().removeIf(failed -> now - failed > LEFT_ALONE_NANOS);
-        Map<PeerId, HostPort> willing = new HashMap<>(present.get());
-        willing.keySet().removeAll(failedNanos.keySet());
-        return willing;
+    /** After a failure, peers are added last and one at a time, so that none blocks the others. */
+    private Map<PeerId, HostPort> addable(QuorumView view, Set<PeerId> registered) {
+        Map<PeerId, HostPort> waiting = new HashMap<>(present.get());
+        waiting.keySet().retainAll(registered);
+        view.members().forEach(member -> waiting.remove(member.id()));
+        retryNanos.keySet().retainAll(waiting.keySet());
+        if (waiting.size() > retryNanos.size()) {
+            waiting.keySet().removeAll(retryNanos.keySet());
+        } else {
+            long now = System.nanoTime();
+            waiting.keySet()
+                    .retainAll(
+                            retryNanos.entrySet().stream()
+                                    .filter(peer -> now - peer.getValue() >= 0)
+                                    .sorted(Map.Entry.comparingByValue())
+                                    .limit(1)
+                                    .map(Map.Entry::getKey)
+                                    .toList());
+        }
+        return waiting;
     }
 }

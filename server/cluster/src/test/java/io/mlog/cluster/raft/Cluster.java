@@ -168,7 +168,7 @@ final class Cluster implements AutoCloseable {
     /** Starts a node on an empty directory and has the leader add it as a listener. */
     Member join(String name) throws Exception {
         Member member = startEmpty(name);
-        change(new QuorumChange.AddListener(member.peer, relayedAddress(leader().name, name)));
+        change(new QuorumChange.AddListeners(member.peer, relayedAddress(leader().name, name)));
         return member;
     }
 

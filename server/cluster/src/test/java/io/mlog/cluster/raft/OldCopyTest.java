@@ -35,7 +35,7 @@ class OldCopyTest {
             Cluster.Member present = cluster.restartWiped(name);
             String leader = cluster.leader().name;
             cluster.change(
-                    new QuorumChange.AddListener(
+                    new QuorumChange.AddListeners(
                             present.peer, cluster.relayedAddress(leader, name)));
             cluster.change(new QuorumChange.Replace(old.peer, present.peer));
             cluster.done(leader, registration(present.peer));
@@ -103,7 +103,7 @@ class OldCopyTest {
             cluster.restart("a");
             cluster.restart("b");
             cluster.change(
-                    new QuorumChange.AddListener(
+                    new QuorumChange.AddListeners(
                             cluster.member("b").peer, cluster.relayedAddress("a", "b")));
 
             cluster.log("b").barrier().get(20, TimeUnit.SECONDS);

@@ -333,7 +333,8 @@ class QuorumTest {
 
             String leader = cluster.leader().name;
             cluster.change(
-                    new QuorumChange.AddListener(back.peer, cluster.relayedAddress(leader, wiped)));
+                    new QuorumChange.AddListeners(
+                            back.peer, cluster.relayedAddress(leader, wiped)));
             cluster.change(new QuorumChange.Replace(former, back.peer));
             cluster.awaitProducerIds(8);
             assertThat(cluster.log(leader).view().voters())
@@ -440,7 +441,7 @@ class QuorumTest {
                             codeOf(
                                     cluster.member("a"),
                                     view,
-                                    new QuorumChange.AddListener(
+                                    new QuorumChange.AddListeners(
                                             ghost, new HostPort("127.0.0.1", 1))))
                     .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
             cluster.done("a", new AllocateProducerIds(1));

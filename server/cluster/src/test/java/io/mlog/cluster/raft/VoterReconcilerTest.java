@@ -3,13 +3,17 @@ package io.mlog.cluster.raft;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.cluster.net.BoundPort;
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.core.metadata.quorum.VoterPreferences;
+import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,28 @@ class VoterReconcilerTest {
             assertThat(leader.log().view().voters()).hasSize(5);
             cluster.done(back.name, new AllocateProducerIds(1));
             keepers.forEach(VoterReconciler::close);
+        }
+    }
+
+    @Test
+    void aNodeThatDoesNotRespondKeepsNoOtherOutOfTheQuorum() throws Exception {
+        try (Cluster cluster = new Cluster(directory);
+                BoundPort mute = BoundPort.bind(new HostPort("127.0.0.1", 0), "--other")) {
+            PeerId ghost = new PeerId("ghost", "dir-0");
+            Set<PeerId> belonging =
+                    Set.of(cluster.found("a").peer, cluster.startEmpty("b").peer, ghost);
+            Map<PeerId, HostPort> present = new HashMap<>(cluster.addressesFrom("a"));
+            present.put(ghost, mute.address());
+
+            try (var _ =
+                    VoterReconciler.start(
+                            cluster.log("a"),
+                            () -> belonging,
+                            () -> present,
+                            () -> VoterPreferences.NONE)) {
+                eventually("b listens", () -> cluster.listeners("a").contains("b"));
+            }
+            assertThat(cluster.listeners("a")).containsExactly("b");
         }
     }
 

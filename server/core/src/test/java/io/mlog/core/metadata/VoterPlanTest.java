@@ -41,6 +41,7 @@ class VoterPlanTest {
         "a,         none,        a,             a b,       nothing",
         "a,         b,           a b,           a b,       nothing",
         "a,         b,           a b c,         a b c,     add c",
+        "a,         b,           a b c d e,     a b c d f, add c d",
         "a,         b c<,        a b c,         a b c,     nothing",
         "a,         b c-,        a b c,         a b c,     nothing",
         "a,         b c,         a b c,         a b c,     promote b c",
@@ -186,6 +187,25 @@ class VoterPlanTest {
     }
 
     @Test
+    void twentyNodesFormAQuorumInFourChanges() {
+        String all = "a b c d e f g h i j k l m n o p q r s t";
+        QuorumView view = view("a", "none");
+        List<String> actions = new ArrayList<>();
+        while (VoterPlan.next(view, peers(all), at(all), VoterPreferences.NONE).orElse(null)
+                instanceof VoterPlan.Step.Change step) {
+            actions.add(step.action());
+            view = after(view, step.change());
+        }
+
+        assertThat(actions)
+                .containsExactly(
+                        "adding b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q as observers",
+                        "adding r, s, t as observers",
+                        "making b, c voters",
+                        "making d, e voters");
+    }
+
+    @Test
     void everyStepFitsTheMembersItWasDecidedOn() {
         QuorumView view = view("a b c-", "c2 d");
         Optional<VoterPlan.Step> step =
@@ -195,7 +215,7 @@ class VoterPlanTest {
                 .hasValueSatisfying(why -> assertThat(why).contains("is the controller"));
         assertThat(new QuorumChange.Promote(Set.of(peer("b"))).misfit(view)).isPresent();
         assertThat(new QuorumChange.Promote(Set.of()).misfit(view)).isPresent();
-        assertThat(new QuorumChange.AddListener(peer("d"), ADDRESS).misfit(view)).isPresent();
+        assertThat(new QuorumChange.AddListeners(peer("d"), ADDRESS).misfit(view)).isPresent();
         assertThat(new QuorumChange.Replace(peer("b"), peer("c")).misfit(view)).isPresent();
         assertThat(new QuorumChange.Remove(peer("z")).misfit(view)).isPresent();
     }
@@ -206,8 +226,8 @@ class VoterPlanTest {
                         view.members().stream()
                                 .collect(Collectors.toMap(QuorumMember::id, member -> member)));
         switch (change) {
-            case QuorumChange.AddListener(PeerId peer, HostPort address) ->
-                    members.put(peer, member(peer.nodeId(), false));
+            case QuorumChange.AddListeners(var peers) ->
+                    peers.keySet().forEach(peer -> members.put(peer, member(peer.nodeId(), false)));
             case QuorumChange.Promote(var listeners) ->
                     listeners.forEach(peer -> members.put(peer, member(peer.nodeId(), true)));
             default -> throw new AssertionError(change);
@@ -220,18 +240,13 @@ class VoterPlanTest {
             return "nothing";
         }
         assertThat(step.get().why()).isNotBlank();
+        assertThat(step.get().action()).matches("[a-z]+ing [a-z ,]+");
         return switch (step.get()) {
             case VoterPlan.Step.HandOver(PeerId to, String why) -> "lead " + name(to);
             case VoterPlan.Step.Change(QuorumChange change, String why) ->
                     switch (change) {
-                        case QuorumChange.AddListener(PeerId peer, HostPort address) ->
-                                "add " + name(peer);
-                        case QuorumChange.Promote(var peers) ->
-                                "promote "
-                                        + peers.stream()
-                                                .sorted()
-                                                .map(VoterPlanTest::name)
-                                                .collect(Collectors.joining(" "));
+                        case QuorumChange.AddListeners(var peers) -> "add " + names(peers.keySet());
+                        case QuorumChange.Promote(var peers) -> "promote " + names(peers);
                         case QuorumChange.Remove(PeerId peer) -> "remove " + name(peer);
                         case QuorumChange.Replace(PeerId voter, PeerId listener) ->
                                 "replace " + name(voter) + " " + name(listener);
@@ -264,6 +279,10 @@ class VoterPlanTest {
     private static PeerId peer(String word) {
         String bare = word.replaceAll("[-<]", "");
         return new PeerId(bare.substring(0, 1), bare.length() > 1 ? bare.substring(1) : "1");
+    }
+
+    private static String names(Set<PeerId> peers) {
+        return peers.stream().sorted().map(VoterPlanTest::name).collect(Collectors.joining(" "));
     }
 
     private static String name(PeerId peer) {

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
@@ -98,5 +99,30 @@ public final class Followers {
         Confirmation confirmation = new Confirmation(term, sentNanos);
         confirmations.merge(peer, confirmation, Confirmation::later);
         waiting.forEach(Runnable::run);
+        Receiver receiver = receivers.get(peer);
+        if (receiver != null) {
+            creditCommitted(receiver.appender());
+        }
+    }
+
+    /**
+     * Ratis learns the progress of a node only from new entries, so it would not add a node that
+     * has the whole log from a failed addition. A node has every entry that it reports as
+     * committed.
+     */
+    private static void creditCommitted(LogAppender appender) {
+        FollowerInfo follower = appender.getFollower();
+        if (appender.getLeaderState().isFollowerBootstrapping(follower)
+                && appender.getServer()
+                                .getRaftConf()
+                                .getPeer(
+                                        follower.getId(),
+                                        RaftPeerRole.FOLLOWER,
+                                        RaftPeerRole.LISTENER)
+                        == null
+                && follower.getCommitIndex() < follower.getNextIndex()
+                && follower.updateMatchIndex(follower.getCommitIndex())) {
+            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
     }
 }

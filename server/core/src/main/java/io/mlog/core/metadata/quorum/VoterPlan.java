@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Decides the next step towards the quorum that a cluster should have: every node that belongs to
@@ -24,8 +25,8 @@ import java.util.function.Predicate;
  * first</td></tr>
  * <tr><td>a member's node belongs to the cluster with another directory</td><td>once the new peer
  * has caught up, it takes the place of the old one</td></tr>
- * <tr><td>a node belongs to the cluster, runs and is no member</td><td>it is added as a
- * listener</td></tr>
+ * <tr><td>nodes belong to the cluster, run and are no members</td><td>they are added as listeners
+ * in one change</td></tr>
  * <tr><td>odd number of voters, two listeners have caught up</td><td>both are promoted in one
  * change</td></tr>
  * <tr><td>even number of voters, one listener has caught up</td><td>it is promoted</td></tr>
@@ -49,6 +50,9 @@ public final class VoterPlan {
     /** A member that has not answered for this long is not counted on. */
     public static final long MOST_SILENCE_MS = 2000;
 
+    /** The leader holds a batch of its log or snapshot in memory for each node that it adds. */
+    public static final int MOST_ADDED = 16;
+
     private final QuorumView view;
     private final Set<PeerId> belonging;
     private final Map<PeerId, HostPort> present;
@@ -58,6 +62,14 @@ public final class VoterPlan {
     public sealed interface Step {
         /** The reason. */
         String why();
+
+        /** What the step does. */
+        default String action() {
+            return switch (this) {
+                case Change step -> step.change.action();
+                case HandOver step -> "transferring the controller role to " + step.to.nodeId();
+            };
+        }
 
         /** Make a change of the members. */
         record Change(QuorumChange change, String why) implements Step {}
@@ -148,14 +160,17 @@ public final class VoterPlan {
     }
 
     private Optional<Step> add() {
-        return present.entrySet().stream()
-                .filter(peer -> belonging.contains(peer.getKey()))
-                .filter(peer -> view.member(peer.getKey()).isEmpty())
-                .findFirst()
-                .flatMap(peer ->
-                        change(
-                                new QuorumChange.AddListener(peer.getKey(), peer.getValue()),
-                                peer.getKey() + " belongs to the cluster"));
+        Map<PeerId, HostPort> added =
+                present.entrySet().stream()
+                        .filter(peer -> belonging.contains(peer.getKey()))
+                        .filter(peer -> view.member(peer.getKey()).isEmpty())
+                        .limit(MOST_ADDED)
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        return added.isEmpty()
+                ? Optional.empty()
+                : change(
+                        new QuorumChange.AddListeners(added),
+                        added.size() == 1 ? "it has registered" : "they have registered");
     }
 
     private Optional<Step> promote() {
@@ -168,7 +183,7 @@ public final class VoterPlan {
                         "the quorum has %s and %s"
                                 .formatted(
                                         Plural.of(voters, "voter"),
-                                        Plural.of(spares.size(), "caught-up listener")))
+                                        Plural.of(spares.size(), "caught-up observer")))
                 : Optional.empty();
     }
 
