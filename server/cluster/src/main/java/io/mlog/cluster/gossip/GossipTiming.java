@@ -11,7 +11,7 @@ package io.mlog.cluster.gossip;
  * @param suspicionMult see above
  * @param gossipIntervalMs time between two rounds of news
  * @param syncIntervalMs time between two comparisons of the whole member list with another member
- * @param tagsTimeoutMs time within which a new member must describe itself
+ * @param tagsTimeoutMs how long a joining node waits for the members to describe themselves
  */
 public record GossipTiming(
         int pingIntervalMs,

@@ -12,12 +12,13 @@ import java.util.Map;
  * members, and to members that went away until they are back, for a day. Without this, two halves
  * of a cluster that have both dropped the other would never meet again. Each address is tried at
  * growing intervals, at most {@link #LONGEST_ALONE_MS} while there is no other member, then {@link
- * #LONGEST_MS}. In the first {@link #EAGER_MS} even peers that have answered are asked again: when
+ * #LONGEST_MS}. In the first {@link #EAGER_MS} a few peers that have answered are asked again: when
  * many nodes start at once, a peer knows few of them at first. Any thread; callers pass the time,
  * which begins at 0.
  */
 final class JoinSchedule {
     static final long EAGER_MS = 3_000;
+    static final int EAGER_PEERS = 2;
     static final long FIRST_MS = 100;
     static final long LONGEST_ALONE_MS = 2_000;
     static final long LONGEST_MS = 5_000;
@@ -72,8 +73,13 @@ final class JoinSchedule {
     synchronized List<HostPort> due(long nowMs, Collection<HostPort> present) {
         List<HostPort> due = new ArrayList<>();
         byAddress.values().removeIf(each -> each.isForgotten(nowMs));
+        List<HostPort> askedAgain =
+                byAddress.keySet().stream()
+                        .filter(present::contains)
+                        .limit(nowMs < EAGER_MS ? EAGER_PEERS : 0)
+                        .toList();
         byAddress.forEach((address, each) -> {
-            if (present.contains(address) && nowMs >= EAGER_MS) {
+            if (present.contains(address) && !askedAgain.contains(address)) {
                 each.rest(nowMs);
             } else if (each.nextMs <= nowMs) {
                 each.tried(nowMs, present.isEmpty() ? LONGEST_ALONE_MS : LONGEST_MS);

@@ -44,6 +44,10 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinTask implements AutoCloseable {
     private static final int FAILURES_BEFORE_A_LINE = 4;
+
+    /** Nodes that are started together respond within this time. */
+    private static final long PEERS_START_MS = 10_000;
+
     private static final long END_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(JoinTask.class);
 
@@ -191,7 +195,7 @@ final class JoinTask implements AutoCloseable {
                 long nowMs = nowMs();
                 Set<HostPort> present = present();
                 schedule.due(nowMs, present).forEach(this::contact);
-                if (present.isEmpty()) {
+                if (present.isEmpty() && nowMs >= PEERS_START_MS) {
                     schedule.silent(nowMs).forEach(this::complainOfSilence);
                 }
                 checkJoined(nowMs);
@@ -224,7 +228,9 @@ final class JoinTask implements AutoCloseable {
     private void undelivered(HostPort address, Throwable cause) {
         schedule.undelivered(address);
         LOG.debug("gossip did not reach {}: {}", address, cause.toString());
-        if (schedule.isPeer(address) && schedule.failures(address) >= FAILURES_BEFORE_A_LINE) {
+        if (nowMs() >= PEERS_START_MS
+                && schedule.isPeer(address)
+                && schedule.failures(address) >= FAILURES_BEFORE_A_LINE) {
             complaints.warn(
                     address.toString(),
                     "no response from peer %s: %s; retrying".formatted(address, words(cause)));

@@ -27,6 +27,9 @@ final class ScalecubeGossip {
     private static final Duration START = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(ScalecubeGossip.class);
 
+    /** The library discards late tags, so busy nodes would request them again and again. */
+    private static final int LATE_TAGS_FACTOR = 5;
+
     private final ClusterImpl cluster;
 
     ScalecubeGossip(
@@ -38,7 +41,7 @@ final class ScalecubeGossip {
                                         .memberAlias(self.nodeId())
                                         .metadata(TagsCodec.encode(self))
                                         .metadataCodec(new Tags())
-                                        .metadataTimeout(timing.tagsTimeoutMs()))
+                                        .metadataTimeout(LATE_TAGS_FACTOR * timing.tagsTimeoutMs()))
                         .transport(config ->
                                 config.transportFactory(ours -> transport)
                                         .messageCodec(new NoCodec()))

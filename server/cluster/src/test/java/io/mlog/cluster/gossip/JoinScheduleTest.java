@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.model.HostPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JoinScheduleTest {
@@ -31,6 +32,17 @@ class JoinScheduleTest {
     void peerThatIsThereIsAskedAFewTimesAtFirst() {
         assertThat(timesDue(PEER, 60_000, List.of(PEER)))
                 .containsExactly(0L, 100L, 300L, 700L, 1500L);
+    }
+
+    @Test
+    void onlyAFewOfManyPresentPeersAreAskedAgain() {
+        List<HostPort> peers =
+                IntStream.rangeClosed(1, 20).mapToObj(port -> new HostPort("peer", port)).toList();
+        JoinSchedule many = new JoinSchedule(peers);
+
+        assertThat(many.due(0, NOBODY)).isEqualTo(peers);
+        assertThat(many.due(100, peers.subList(0, 19)))
+                .containsExactly(peers.get(0), peers.get(1), peers.get(19));
     }
 
     @Test

@@ -27,6 +27,7 @@ public final class GossipTransport implements Transport, GossipListener.Context 
     private final WireSettings settings;
     private final TransportListener events;
     private final PeerLines lines;
+    private final KnownNews news;
     private final GossipListener listener;
     private final Sinks.Many<Message> incoming = Sinks.many().multicast().directBestEffort();
     private volatile boolean stopped;
@@ -35,6 +36,7 @@ public final class GossipTransport implements Transport, GossipListener.Context 
     public GossipTransport(Acceptor port, WireSettings settings, TransportListener events) {
         this.settings = settings;
         this.events = events;
+        this.news = new KnownNews(settings.advertised(), System::nanoTime);
         this.lines = new PeerLines(settings, events);
         this.listener = new GossipListener(port, this);
     }
@@ -159,7 +161,8 @@ public final class GossipTransport implements Transport, GossipListener.Context 
 
     @Override
     public void take(GossipMessage message) {
-        Optional<Packet> admitted = events.admit(message);
+        Optional<Packet> admitted =
+                events.admit(message).flatMap(packet -> news.received(packet, message.sender()));
         if (admitted.isPresent()) {
             // The library ignores a member list that responds to a correlation id of ours.
             boolean respondsToUs = message.packet() instanceof Packet.Sync sync && sync.isAnswer();
@@ -176,9 +179,24 @@ public final class GossipTransport implements Transport, GossipListener.Context 
         }
     }
 
+    private CompletableFuture<Void> spread(HostPort peer, Packet.MembershipGossip gossip) {
+        if (!news.sends(gossip.record(), peer)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return post(peer, "", gossip, false)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        news.undelivered(gossip.record(), peer);
+                    }
+                });
+    }
+
     private CompletableFuture<Void> post(HostPort peer, Message message) {
         Packet packet = LibraryMessages.packet(message);
         events.sending(packet);
+        if (packet instanceof Packet.MembershipGossip gossip) {
+            return spread(peer, gossip);
+        }
         return post(peer, Optional.ofNullable(message.correlationId()).orElse(""), packet, false);
     }
 
