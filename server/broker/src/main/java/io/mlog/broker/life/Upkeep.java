@@ -46,6 +46,7 @@ final class Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
     private static final long LOOK_MS = 1000;
     private static final long PREFERRED_MS = 5000;
+    private static final long NEXT_ELECTIONS_MS = 500;
     private static final int ELECTIONS_AT_ONCE = 100;
 
     private final MetadataLog log;
@@ -179,6 +180,13 @@ final class Upkeep {
             LOG.debug("controller task {} will be retried: {}", duty, failure.toString());
         } else if (result instanceof CommandResult.Refused refused) {
             LOG.info("controller task {} will be retried: {}", duty, refused.message());
+        } else if (duty == Duty.PREFERRED
+                && result
+                        instanceof
+                        CommandResult.Done(_, CommandResult.Outcome.PartitionResults elected)
+                && elected.results().size() == ELECTIONS_AT_ONCE) {
+            // A broker with thousands of leaderships would otherwise wait for them for minutes.
+            preferredMs -= PREFERRED_MS - NEXT_ELECTIONS_MS;
         }
     }
 }
