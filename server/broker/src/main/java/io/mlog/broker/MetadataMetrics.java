@@ -3,6 +3,7 @@ package io.mlog.broker;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.metrics.Samples;
@@ -30,10 +31,9 @@ final class MetadataMetrics implements Feature {
         MetadataImage before = seen;
         if (before.appliedIndex() > 0) {
             long elected = 0;
-            for (TopicImage topic : image.topicsByName().values()) {
-                TopicImage known = before.topicsByName().get(topic.name());
-                if (known != null && known.id().equals(topic.id()) && !known.equals(topic)) {
-                    elected += elections(known, topic);
+            for (TopicChange change : TopicChange.between(before, image)) {
+                if (change.before() != null && change.after() != null) {
+                    elected += elections(change.before(), change.after());
                 }
             }
             elections.addAndGet(elected);
@@ -87,11 +87,9 @@ final class MetadataMetrics implements Feature {
                 image.brokers().size());
         int leaderless = 0;
         int moving = 0;
-        for (TopicImage topic : image.topicsByName().values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                leaderless += partition.hasLeader() ? 0 : 1;
-                moving += partition.isReassigning() ? 1 : 0;
-            }
+        for (PartitionImage partition : image.summary().unsettled().values()) {
+            leaderless += partition.hasLeader() ? 0 : 1;
+            moving += partition.isReassigning() ? 1 : 0;
         }
         samples.gauge(
                 "mlog_leaderless_partitions",

@@ -78,6 +78,7 @@ public final class ProducerBudget {
     private final Set<Account> accounts = new LinkedHashSet<>();
     private final Map<Set<Integer>, ReplicaSet> sets = new HashMap<>();
     private final ReplicaSet ungrouped = new ReplicaSet();
+    private final ReplicaSetShares shares = new ReplicaSetShares(MetadataImage.EMPTY);
     private @Nullable MetadataImage groupedBy;
     private long usedBytes;
     private Pressure worstSinceSweep = Pressure.NONE;
@@ -221,7 +222,7 @@ public final class ProducerBudget {
         groupedBy = image;
         Map<Set<Integer>, ReplicaSet> before = Map.copyOf(sets);
         sets.clear();
-        ReplicaSetShares shares = new ReplicaSetShares(image);
+        shares.follow(image);
         for (Account account : accounts) {
             account.set =
                     sets.computeIfAbsent(

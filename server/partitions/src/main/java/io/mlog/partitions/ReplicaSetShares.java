@@ -2,8 +2,11 @@ package io.mlog.partitions;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.metadata.image.TopicChange;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,30 +17,51 @@ import java.util.Set;
  * <p>Every broker of a set hosts all of its partitions, so each leader knows what the set uses
  * without asking another broker, and a failover changes nothing. The fractions of the sets that
  * include a broker add up to at most 1, so leaders cannot overfill a common follower. Half of the
- * limit is divided equally among a broker's sets, and half by their number of partitions.
+ * limit is divided equally among a broker's sets, and half by their number of partitions. Guarded
+ * by the monitor of the {@link ProducerBudget}.
  */
 final class ReplicaSetShares {
-    private final Map<Set<Integer>, Integer> partitionsBySet = new HashMap<>();
+    private final Map<List<Integer>, Integer> partitionsBySet = new HashMap<>();
     private final Map<Integer, Integer> partitionsByBroker = new HashMap<>();
     private final Map<Integer, Integer> setsByBroker = new HashMap<>();
+    private MetadataImage counted = MetadataImage.EMPTY;
 
     ReplicaSetShares(MetadataImage image) {
-        for (TopicImage topic : image.topicsByName().values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                partitionsBySet.merge(Set.copyOf(partition.replicas()), 1, Integer::sum);
-            }
+        follow(image);
+    }
+
+    /** Counts the partitions that have changed since the last image. */
+    void follow(MetadataImage image) {
+        TopicChange.between(counted, image).forEach(change -> change.countPartitions(this::count));
+        counted = image;
+    }
+
+    private void count(PartitionImage partition, int sign) {
+        List<Integer> brokers = sorted(partition.replicas());
+        int setsBefore = partitionsBySet.size();
+        add(partitionsBySet, brokers, sign);
+        for (Integer broker : brokers) {
+            add(partitionsByBroker, broker, sign);
+            add(setsByBroker, broker, partitionsBySet.size() - setsBefore);
         }
-        partitionsBySet.forEach((brokers, partitions) -> {
-            for (Integer broker : brokers) {
-                partitionsByBroker.merge(broker, partitions, Integer::sum);
-                setsByBroker.merge(broker, 1, Integer::sum);
-            }
-        });
+    }
+
+    private static <K> void add(Map<K, Integer> counts, K key, int amount) {
+        if (counts.merge(key, amount, Integer::sum) == 0) {
+            counts.remove(key);
+        }
+    }
+
+    /** The hash code of a set is the sum of its broker IDs, which hundreds of sets would share. */
+    private static List<Integer> sorted(Collection<Integer> brokers) {
+        Integer[] ids = brokers.toArray(Integer[]::new);
+        Arrays.sort(ids);
+        return List.of(ids);
     }
 
     /** How many partitions have their replicas on exactly these brokers; at least 1. */
     int partitions(Set<Integer> brokers) {
-        return partitionsBySet.getOrDefault(brokers, 1);
+        return partitionsBySet.getOrDefault(sorted(brokers), 1);
     }
 
     /** The fraction of the limit that those partitions may use together. */

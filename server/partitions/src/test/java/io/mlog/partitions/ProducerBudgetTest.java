@@ -190,6 +190,7 @@ class ProducerBudgetTest {
     @Test
     void theReplicaSetsOfABrokerShareAtMostItsWholeLimit() {
         Random random = new Random(1);
+        ReplicaSetShares followed = new ReplicaSetShares(MetadataImage.EMPTY);
         for (int round = 0; round < 200; round++) {
             List<Integer> brokers = new ArrayList<>(List.of(1, 2, 3, 4, 5));
             List<List<Integer>> replicas = new ArrayList<>();
@@ -202,6 +203,8 @@ class ProducerBudgetTest {
             ReplicaSetShares shares = new ReplicaSetShares(withReplicas(replicas));
 
             assertThat(sets).allMatch(set -> shares.fraction(set) > 0);
+            followed.follow(withReplicas(replicas));
+            assertThat(sets).allMatch(set -> followed.fraction(set) == shares.fraction(set));
             for (int broker : brokers) {
                 assertThat(
                                 sets.stream()

@@ -1,8 +1,6 @@
 package io.mlog.broker.replica;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
@@ -113,13 +111,16 @@ public final class ReplicaFetchers implements FollowerListener, AutoCloseable {
 
     private Set<TopicIdPartition> beingAdded(MetadataImage image) {
         Set<TopicIdPartition> added = new HashSet<>();
-        for (TopicImage topic : image.topicsByName().values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                if (context.throttle().appliesTo(partition, context.self().brokerId())) {
-                    added.add(new TopicIdPartition(topic.id(), partition.partition()));
-                }
-            }
-        }
+        image.summary()
+                .unsettled()
+                .forEach((name, partition) -> {
+                    if (context.throttle().appliesTo(partition, context.self().brokerId())) {
+                        added.add(
+                                new TopicIdPartition(
+                                        image.topic(name.topic()).orElseThrow().id(),
+                                        name.partition()));
+                    }
+                });
         return added;
     }
 

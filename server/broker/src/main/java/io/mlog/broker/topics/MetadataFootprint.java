@@ -2,11 +2,13 @@ package io.mlog.broker.topics;
 
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An estimate of the heap that a metadata image costs each broker. A partition with one replica and
@@ -37,23 +39,49 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     private static final int CREDENTIAL_BYTES = 600;
     private static final int QUOTA_BYTES = 400;
 
+    /** Gives the footprints of images, each at the cost of its difference from the last one. */
+    static FromImage<MetadataFootprint> tracked() {
+        return new FromImage<>(MetadataFootprint::of, MetadataFootprint::after);
+    }
+
     static MetadataFootprint of(MetadataImage image) {
-        long topics = 0;
-        long configs = accessBytes(image.access());
-        Map<Integer, Long> replicas = new HashMap<>();
-        for (TopicImage topic : image.topicsByName().values()) {
-            int nameBytes = topic.name().length();
-            topics += TOPIC_BYTES + nameBytes + (long) PARTITION_BYTES * topic.partitions().size();
-            configs += configBytes(topic.configs());
-            for (PartitionImage partition : topic.partitions()) {
-                long each = replicaBytes(topic.name(), partition.replicas().size());
+        return new MetadataFootprint(0, 0, Map.of()).after(MetadataImage.EMPTY, image);
+    }
+
+    private MetadataFootprint after(MetadataImage from, MetadataImage to) {
+        long topics = topicBytes;
+        long configs = configBytes;
+        Map<Integer, Long> replicas = new HashMap<>(replicaBytes);
+        for (TopicChange change : TopicChange.between(from, to)) {
+            topics += sharedBytes(change.after()) - sharedBytes(change.before());
+            configs += topicConfigBytes(change.after()) - topicConfigBytes(change.before());
+            change.countPartitions((partition, sign) -> {
+                long each = sign * replicaBytes(change.name(), partition.replicas().size());
                 partition.replicas().forEach(broker -> replicas.merge(broker, each, Long::sum));
-            }
+            });
         }
-        for (var owner : image.configs().entrySet()) {
-            configs += ownerBytes(owner.getKey(), owner.getValue());
+        replicas.values().removeIf(bytes -> bytes == 0);
+        if (!from.access().equals(to.access())) {
+            configs += accessBytes(to.access()) - accessBytes(from.access());
+        }
+        if (!from.configs().equals(to.configs())) {
+            configs += ownersBytes(to) - ownersBytes(from);
         }
         return new MetadataFootprint(topics, configs, replicas);
+    }
+
+    private static long sharedBytes(@Nullable TopicImage topic) {
+        return topic == null ? 0 : partitionBytes(topic.name(), topic.partitions().size(), 1, 0);
+    }
+
+    private static long topicConfigBytes(@Nullable TopicImage topic) {
+        return topic == null ? 0 : configBytes(topic.configs());
+    }
+
+    private static long ownersBytes(MetadataImage image) {
+        return image.configs().entrySet().stream()
+                .mapToLong(owner -> ownerBytes(owner.getKey(), owner.getValue()))
+                .sum();
     }
 
     /** What so many partitions add to a broker that gets {@code hosted} of their replicas. */

@@ -39,7 +39,7 @@ public final class MetadataReserve {
     private final Supplier<MetadataImage> metadata;
     private final IntSupplier defaultPartitions;
     private final IntToLongFunction segmentBytes;
-    private final FromImage<MetadataFootprint> footprint = new FromImage<>(MetadataFootprint::of);
+    private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
     private final Limit memory = new Limit();
     private final Limit groups = new Limit();
 

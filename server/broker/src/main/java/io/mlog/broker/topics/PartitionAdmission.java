@@ -4,6 +4,7 @@ import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
@@ -28,6 +29,7 @@ public final class PartitionAdmission implements CommandAdmission {
 
     private final int self;
     private final LongSupplier segmentBytes;
+    private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
 
     /**
      * The check of broker {@code self}.
@@ -45,8 +47,8 @@ public final class PartitionAdmission implements CommandAdmission {
         if (isInternal(command)) {
             return Optional.empty();
         }
-        MetadataFootprint old = MetadataFootprint.of(before);
-        MetadataFootprint next = MetadataFootprint.of(after);
+        MetadataFootprint old = footprint.of(before);
+        MetadataFootprint next = footprint.of(after);
         boolean onlyConfigs =
                 next.topicBytes() == old.topicBytes()
                         && next.replicaBytes().equals(old.replicaBytes());

@@ -4,7 +4,6 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,13 +56,10 @@ final class EvenPlacement {
         this.start = start;
         Map<Integer, Candidate> byId = new TreeMap<>();
         image.brokers().forEach((id, broker) -> byId.put(id, new Candidate(broker)));
-        for (TopicImage topic : image.topicsByName().values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                List<Integer> target = partition.targetReplicas();
-                target.forEach(id -> Objects.requireNonNull(byId.get(id)).replicas++);
-                Objects.requireNonNull(byId.get(target.getFirst())).leaders++;
-            }
-        }
+        byId.forEach((id, broker) -> {
+            broker.replicas = image.summary().replicas().getOrDefault(id, 0);
+            broker.leaders = image.summary().preferredLeaders().getOrDefault(id, 0);
+        });
         for (PartitionImage partition : existing) {
             List<Integer> target = partition.targetReplicas();
             target.forEach(id -> Objects.requireNonNull(byId.get(id)).topicReplicas++);

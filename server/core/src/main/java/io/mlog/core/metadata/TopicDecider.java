@@ -175,10 +175,7 @@ final class TopicDecider {
                     "a topic must have 1 to %d partitions, not %d"
                             .formatted(MetadataLimits.PARTITIONS_OF_TOPIC, ofTopic));
         }
-        int present = 0;
-        for (TopicImage topic : image.topicsByName().values()) {
-            present += topic.partitions().size();
-        }
+        int present = image.summary().count();
         if (present + added > MetadataLimits.PARTITIONS) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,

@@ -3,8 +3,10 @@ package io.mlog.features.groups;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.groups.GroupTopics;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,36 +19,36 @@ import java.util.Set;
  * differ only in leaders and in-sync replicas. One thread.
  */
 final class SubscribableTopics {
-    private Map<String, Seen> seen = Map.of();
+    private final Map<String, GroupTopics.Topic> topics = new HashMap<>();
+    private MetadataImage seen = MetadataImage.EMPTY;
     private Map<Integer, String> racks = Map.of();
-
-    /** A topic's image, for comparison, and the topic made from it. */
-    private record Seen(TopicImage image, GroupTopics.Topic topic) {}
 
     /** The topics, if they have changed since the last call. */
     Optional<GroupTopics> changed(MetadataImage image) {
         Map<Integer, String> racksNow = racksOf(image);
-        boolean sameRacks = racksNow.equals(racks);
-        boolean news = seen.size() != image.topicsByName().size();
-        Map<String, Seen> now = HashMap.newHashMap(image.topicsByName().size());
-        for (TopicImage topic : image.topicsByName().values()) {
-            Seen before = seen.get(topic.name());
-            Seen next =
-                    before != null && sameRacks && before.image.equals(topic)
-                            ? before
-                            : see(topic, racksNow);
-            news |= before == null || !before.topic.equals(next.topic);
-            now.put(topic.name(), next);
+        List<TopicChange> changes = new ArrayList<>(TopicChange.between(seen, image));
+        if (!racksNow.equals(racks)) {
+            changes.addAll(TopicChange.between(MetadataImage.EMPTY, image));
         }
-        seen = now;
+        boolean news = false;
+        for (TopicChange change : changes) {
+            if (change.after() == null) {
+                topics.remove(change.name());
+                news = true;
+            } else {
+                GroupTopics.Topic next = see(change.after(), racksNow);
+                news |= !next.equals(topics.put(change.name(), next));
+            }
+        }
+        seen = image;
         racks = racksNow;
-        return news ? Optional.of(view(image.appliedIndex())) : Optional.empty();
+        return news ? Optional.of(new GroupTopics(image.appliedIndex(), topics)) : Optional.empty();
     }
 
-    private static Seen see(TopicImage topic, Map<Integer, String> racks) {
+    private static GroupTopics.Topic see(TopicImage topic, Map<Integer, String> racks) {
         List<Set<String>> ofPartitions =
                 topic.partitions().stream().map(partition -> racksOf(partition, racks)).toList();
-        return new Seen(topic, new GroupTopics.Topic(topic.id(), ofPartitions));
+        return new GroupTopics.Topic(topic.id(), ofPartitions);
     }
 
     private static Set<String> racksOf(PartitionImage partition, Map<Integer, String> racks) {
@@ -69,11 +71,5 @@ final class SubscribableTopics {
             }
         }
         return racks;
-    }
-
-    private GroupTopics view(long version) {
-        Map<String, GroupTopics.Topic> topics = HashMap.newHashMap(seen.size());
-        seen.forEach((name, each) -> topics.put(name, each.topic));
-        return new GroupTopics(version, topics);
     }
 }

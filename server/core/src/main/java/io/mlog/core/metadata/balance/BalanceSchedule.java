@@ -11,6 +11,7 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PreferredLeaders;
+import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.util.ArrayList;
@@ -92,14 +93,14 @@ public final class BalanceSchedule {
     }
 
     /**
-     * Takes the current state. Costs a pass over the partitions only if they have changed.
+     * Takes the current state.
      *
      * @param mixedVersions whether the online brokers run different builds
      */
     public void observe(
             MetadataImage newer, BalancePolicy policy, boolean mixedVersions, long nowMs) {
         if (newer.appliedIndex() != image.appliedIndex()
-                && !newer.topicsByName().equals(image.topicsByName())) {
+                && !TopicChange.between(image, newer).isEmpty()) {
             partitionsChanged = true;
             running.observe(newer, nowMs);
         }

@@ -55,10 +55,19 @@ final class Evening {
     }
 
     private boolean isUneven(@Nullable PlannedTopic topic, int tolerancePercent) {
+        // A small topic keeps no counts, and asking it for each broker would visit it that often.
+        int[] inTopic = new int[layout.brokers.size()];
+        if (topic != null) {
+            for (PlannedPartition partition : topic.partitions) {
+                for (int i = 0; i < unit.of(partition); i++) {
+                    inTopic[partition.replicas.get(i).index]++;
+                }
+            }
+        }
         int most = 0;
         int least = Integer.MAX_VALUE;
         for (PlannedBroker broker : layout.available) {
-            int count = count(topic, broker);
+            int count = topic == null ? unit.total(broker) : inTopic[broker.index];
             most = Math.max(most, count);
             least = Math.min(least, count);
         }

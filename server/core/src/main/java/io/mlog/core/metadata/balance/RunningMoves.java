@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The balancer's moves that the image shows, their progress, and the moves that ended recently. */
 final class RunningMoves {
@@ -32,20 +33,19 @@ final class RunningMoves {
     /** Takes an image whose partitions have changed. */
     void observe(MetadataImage image, long nowMs) {
         Map<TopicIdPartition, Running> present = new LinkedHashMap<>();
-        for (TopicImage topic : image.topicsByName().values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                BalanceGoal goal = partition.origin().movingFor();
-                // Without a leader a move copies nothing and cannot be cancelled, so it holds no
-                // slot.
-                if (goal != null && partition.hasLeader()) {
-                    Move move = moveOf(topic, partition, goal);
-                    Running known = running.remove(move.id());
-                    present.put(
-                            move.id(),
-                            known != null && known.move.to().equals(move.to())
-                                    ? new Running(move, known.copiedBytes, known.changedMs)
-                                    : new Running(move, 0, nowMs));
-                }
+        for (var entry : new TreeMap<>(image.summary().unsettled()).entrySet()) {
+            PartitionImage partition = entry.getValue();
+            BalanceGoal goal = partition.origin().movingFor();
+            // Without a leader a move copies nothing and cannot be cancelled, so it holds no slot.
+            if (goal != null && partition.hasLeader()) {
+                Move move =
+                        moveOf(image.topic(entry.getKey().topic()).orElseThrow(), partition, goal);
+                Running known = running.remove(move.id());
+                present.put(
+                        move.id(),
+                        known != null && known.move.to().equals(move.to())
+                                ? new Running(move, known.copiedBytes, known.changedMs)
+                                : new Running(move, 0, nowMs));
             }
         }
         running.values().forEach(each -> ended(each.move, image, nowMs));

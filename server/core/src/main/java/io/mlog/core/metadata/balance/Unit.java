@@ -16,6 +16,9 @@ sealed interface Unit {
 
     int inTopic(PlannedTopic topic, PlannedBroker broker);
 
+    /** How many units the partition has; they are on its first replicas. */
+    int of(PlannedPartition partition);
+
     /** The brokers that have a unit of this partition and may give it up. */
     List<PlannedBroker> holders(PlannedPartition partition);
 
@@ -41,6 +44,11 @@ sealed interface Unit {
         @Override
         public int inTopic(PlannedTopic topic, PlannedBroker broker) {
             return topic.replicasOn(broker);
+        }
+
+        @Override
+        public int of(PlannedPartition partition) {
+            return partition.replicas.size();
         }
 
         @Override
@@ -82,6 +90,11 @@ sealed interface Unit {
         @Override
         public int inTopic(PlannedTopic topic, PlannedBroker broker) {
             return topic.leadersOn(broker);
+        }
+
+        @Override
+        public int of(PlannedPartition partition) {
+            return 1;
         }
 
         @Override

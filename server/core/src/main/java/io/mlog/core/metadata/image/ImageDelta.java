@@ -49,7 +49,7 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
      */
     public static ImageDelta between(MetadataImage older, MetadataImage newer, int brokerId) {
         Replicas replicas = new Replicas(brokerId);
-        replicas.compare(older.topicsByName(), newer.topicsByName());
+        TopicChange.between(older, newer).forEach(replicas::compare);
         replicas.gone.sort(Comparator.comparing(Gone::name));
         replicas.changed.sort(Comparator.comparing(Replica::name));
         return new ImageDelta(
@@ -76,23 +76,15 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
             this.brokerId = brokerId;
         }
 
-        void compare(Map<String, TopicImage> older, Map<String, TopicImage> newer) {
-            for (TopicImage topic : newer.values()) {
-                TopicImage before = older.get(topic.name());
-                if (topic.equals(before)) {
-                    continue;
-                }
-                if (before != null && before.id().equals(topic.id())) {
-                    compare(before, topic);
-                } else {
-                    topic.partitions().forEach(partition -> addChanged(topic, partition));
-                }
-            }
-            for (TopicImage topic : older.values()) {
-                TopicImage now = newer.get(topic.name());
-                if (now == null || !now.id().equals(topic.id())) {
-                    topic.partitions().forEach(partition -> addGone(topic, partition));
-                }
+        void compare(TopicChange change) {
+            TopicImage before = change.before();
+            TopicImage now = change.after();
+            if (before != null && now != null) {
+                compare(before, now);
+            } else if (now != null) {
+                now.partitions().forEach(partition -> addChanged(now, partition));
+            } else if (before != null) {
+                before.partitions().forEach(partition -> addGone(before, partition));
             }
         }
 

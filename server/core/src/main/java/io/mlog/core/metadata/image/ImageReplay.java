@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns decided facts into the next image: the only way in which metadata changes. Holds the parts
@@ -31,8 +32,8 @@ public final class ImageReplay {
     private final MetadataImage before;
     private int level;
     private String clusterId;
-    private final CopyOnWriteMap<String, TopicImage> topicsByName;
-    private final CopyOnWriteMap<TopicId, String> topicNames;
+    private final Map<String, @Nullable TopicImage> changedTopics = new HashMap<>();
+    private final Map<TopicId, @Nullable String> changedNames = new HashMap<>();
     private final CopyOnWriteMap<Integer, BrokerImage> brokers;
     private int nextBrokerId;
     private long nextProducerId;
@@ -49,8 +50,6 @@ public final class ImageReplay {
         this.before = before;
         level = before.level();
         clusterId = before.clusterId();
-        topicsByName = new CopyOnWriteMap<>(before.topicsByName());
-        topicNames = new CopyOnWriteMap<>(before.topicNames());
         brokers = new CopyOnWriteMap<>(before.brokers());
         nextBrokerId = before.nextBrokerId();
         nextProducerId = before.nextProducerId();
@@ -101,7 +100,7 @@ public final class ImageReplay {
                 configs.remove(ConfigOwner.broker(gone.brokerId()));
             }
             case TopicCreated created -> {
-                topicNames.put(created.id(), created.name());
+                changedNames.put(created.id(), created.name());
                 drafts.put(created.name(), new TopicDraft(created));
             }
             case PartitionCreated created -> draft(created.topic()).add(created.partition());
@@ -111,9 +110,9 @@ public final class ImageReplay {
             case ReplicasChange change -> draft(change.partition().topic()).move(change);
             case ConfigChanged change -> draft(change.topic()).configure(change);
             case TopicDeleted deleted -> {
-                topicsByName.remove(deleted.name());
+                changedTopics.put(deleted.name(), null);
                 loweredMinIsr.remove(deleted.name());
-                topicNames.remove(deleted.id());
+                changedNames.put(deleted.id(), null);
                 remote.remove(deleted.id());
             }
             case MetadataRecord.StoreIdentityChanged changed -> remote.put(changed.identity());
@@ -149,14 +148,16 @@ public final class ImageReplay {
     }
 
     private MetadataImage image() {
-        drafts.values().forEach(draft -> topicsByName.put(draft.name, draft.image()));
+        drafts.values().forEach(draft -> changedTopics.put(draft.name, draft.image()));
+        Map<String, TopicImage> topics =
+                SharedMap.copyOf(before.topicsByName()).with(changedTopics);
         return new MetadataImage(
                 before.appliedIndex(),
                 before.commandCount(),
                 level,
                 clusterId,
-                topicsByName.map(),
-                topicNames.map(),
+                topics,
+                SharedMap.copyOf(before.topicNames()).with(changedNames),
                 brokers.map(),
                 nextBrokerId,
                 nextProducerId,
@@ -166,7 +167,8 @@ public final class ImageReplay {
                 remote.image(),
                 schemaIds,
                 new LoweredMinIsr(loweredMinIsr.map()),
-                missedOffsets.map());
+                missedOffsets.map(),
+                before.summary().after(TopicChange.between(before.topicsByName(), topics)));
     }
 
     private BrokerImage broker(int id) {

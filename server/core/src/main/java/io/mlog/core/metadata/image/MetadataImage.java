@@ -5,7 +5,6 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import java.util.Optional;
  * @param configs configs of brokers and groups that were set while they run; none is empty
  * @param access users, ACLs and quotas
  * @param missedOffsets the first unacknowledged loss of each share group
+ * @param summary derived from the topics
  */
 public record MetadataImage(
         long appliedIndex,
@@ -43,18 +43,57 @@ public record MetadataImage(
         RemoteImage remote,
         SchemaIds schemaIds,
         LoweredMinIsr loweredMinIsr,
-        Map<String, MissedOffsets> missedOffsets) {
+        Map<String, MissedOffsets> missedOffsets,
+        PartitionSummary summary) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
             new MetadataImage(
                     0, 0, 0, "", Map.of(), Map.of(), Map.of(), 1, 0, Map.of(), AccessImage.EMPTY);
 
     public MetadataImage {
-        topicsByName = Map.copyOf(topicsByName);
-        topicNames = Map.copyOf(topicNames);
+        topicsByName = SharedMap.copyOf(topicsByName);
+        topicNames = SharedMap.copyOf(topicNames);
         brokers = Map.copyOf(brokers);
         configs = Map.copyOf(configs);
         missedOffsets = Map.copyOf(missedOffsets);
+    }
+
+    /** An image that does not follow from another one; visits every partition. */
+    public MetadataImage(
+            long appliedIndex,
+            long commandCount,
+            int level,
+            String clusterId,
+            Map<String, TopicImage> topicsByName,
+            Map<TopicId, String> topicNames,
+            Map<Integer, BrokerImage> brokers,
+            int nextBrokerId,
+            long nextProducerId,
+            Map<ConfigOwner, Map<String, String>> configs,
+            AccessImage access,
+            BalanceImage balance,
+            RemoteImage remote,
+            SchemaIds schemaIds,
+            LoweredMinIsr loweredMinIsr,
+            Map<String, MissedOffsets> missedOffsets) {
+        this(
+                appliedIndex,
+                commandCount,
+                level,
+                clusterId,
+                topicsByName,
+                topicNames,
+                brokers,
+                nextBrokerId,
+                nextProducerId,
+                configs,
+                access,
+                balance,
+                remote,
+                schemaIds,
+                loweredMinIsr,
+                missedOffsets,
+                PartitionSummary.of(topicsByName));
     }
 
     /** An image without any state of the balancer or the remote store. */
@@ -129,15 +168,11 @@ public record MetadataImage(
      */
     public List<TopicPartition> awaitingTheRest() {
         LiveBrokers live = new LiveBrokers(this);
-        List<TopicPartition> waiting = new ArrayList<>();
-        for (TopicImage topic : topicsInOrder()) {
-            for (PartitionImage partition : topic.partitions()) {
-                if (partition.hasCandidate(live)) {
-                    waiting.add(new TopicPartition(topic.name(), partition.partition()));
-                }
-            }
-        }
-        return waiting;
+        return summary.unsettled().entrySet().stream()
+                .filter(each -> each.getValue().hasCandidate(live))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     /** The topics in the order of their names, the same on every node. */
@@ -165,7 +200,8 @@ public record MetadataImage(
                 remote,
                 schemaIds,
                 loweredMinIsr,
-                missedOffsets);
+                missedOffsets,
+                summary);
     }
 
     /**

@@ -5,18 +5,18 @@ import io.mlog.model.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link RemoteImage} during the replay of one command. Each topic is copied at most once. */
 final class RemoteDraft {
     private final RemoteImage before;
     private final Map<TopicId, Map<Integer, RemoteLog>> changed = new HashMap<>();
-    private final Map<TopicIdPartition, Long> backlogs;
+    private final Map<TopicIdPartition, @Nullable Long> changedBacklogs = new HashMap<>();
     private Optional<RestoreState> restore;
     private StoreIdentity identity;
 
     RemoteDraft(RemoteImage before) {
         this.before = before;
-        this.backlogs = new HashMap<>(before.backlogs());
         this.restore = before.restore();
         this.identity = before.identity();
     }
@@ -35,13 +35,15 @@ final class RemoteDraft {
     }
 
     void put(MetadataRecord.BacklogChanged change) {
-        backlogs.compute(
-                change.partition(),
-                (_, _) -> change.sinceIndex() == 0 ? null : change.sinceIndex());
+        changedBacklogs.put(
+                change.partition(), change.sinceIndex() == 0 ? null : change.sinceIndex());
     }
 
     void remove(TopicId topic) {
-        backlogs.keySet().removeIf(partition -> partition.topicId().equals(topic));
+        changedBacklogs.keySet().removeIf(partition -> partition.topicId().equals(topic));
+        before.backlogs().keySet().stream()
+                .filter(partition -> partition.topicId().equals(topic))
+                .forEach(partition -> changedBacklogs.put(partition, null));
         if (before.logs().containsKey(topic)) {
             changed.put(topic, new HashMap<>());
         }
@@ -49,15 +51,18 @@ final class RemoteDraft {
 
     RemoteImage image() {
         if (changed.isEmpty()
-                && backlogs.equals(before.backlogs())
+                && changedBacklogs.isEmpty()
                 && restore.equals(before.restore())
                 && identity.equals(before.identity())) {
             return before;
         }
-        Map<TopicId, Map<Integer, RemoteLog>> logs = new HashMap<>(before.logs());
+        Map<TopicId, @Nullable Map<Integer, RemoteLog>> logs = new HashMap<>();
         changed.forEach((topic, partitions) ->
-                logs.compute(
-                        topic, (id, old) -> partitions.isEmpty() ? null : Map.copyOf(partitions)));
-        return new RemoteImage(logs, restore, identity, backlogs);
+                logs.put(topic, partitions.isEmpty() ? null : Map.copyOf(partitions)));
+        return new RemoteImage(
+                SharedMap.copyOf(before.logs()).with(logs),
+                restore,
+                identity,
+                SharedMap.copyOf(before.backlogs()).with(changedBacklogs));
     }
 }

@@ -23,8 +23,8 @@ public record RemoteImage(
     public static final RemoteImage EMPTY = new RemoteImage(Map.of());
 
     public RemoteImage {
-        logs = Map.copyOf(logs);
-        backlogs = Map.copyOf(backlogs);
+        logs = SharedMap.copyOf(logs);
+        backlogs = SharedMap.copyOf(backlogs);
     }
 
     /** Of a cluster that was not restored. */
