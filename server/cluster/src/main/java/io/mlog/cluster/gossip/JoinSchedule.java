@@ -12,9 +12,10 @@ import java.util.Map;
  * members, and to members that went away until they are back, for a day. Without this, two halves
  * of a cluster that have both dropped the other would never meet again. Each address is tried at
  * growing intervals, at most {@link #LONGEST_ALONE_MS} while there is no other member, then {@link
- * #LONGEST_MS}. In the first {@link #EAGER_MS} a few peers that have answered are asked again: when
- * many nodes start at once, a peer knows few of them at first. Any thread; callers pass the time,
- * which begins at 0.
+ * #LONGEST_MS}. In the first {@link #EAGER_MS} even peers that have answered are asked again: when
+ * many nodes start at once, a peer knows few of them at first. In that time, only {@link
+ * #EAGER_PEERS} peers get an introduction again although the last one has not failed. Any thread;
+ * callers pass the time, which begins at 0.
  */
 final class JoinSchedule {
     static final long EAGER_MS = 3_000;
@@ -73,19 +74,20 @@ final class JoinSchedule {
     synchronized List<HostPort> due(long nowMs, Collection<HostPort> present) {
         List<HostPort> due = new ArrayList<>();
         byAddress.values().removeIf(each -> each.isForgotten(nowMs));
-        List<HostPort> askedAgain =
-                byAddress.keySet().stream()
-                        .filter(present::contains)
-                        .limit(nowMs < EAGER_MS ? EAGER_PEERS : 0)
-                        .toList();
+        List<HostPort> repeated = new ArrayList<>();
         byAddress.forEach((address, each) -> {
-            if (present.contains(address) && !askedAgain.contains(address)) {
+            if (present.contains(address) && nowMs >= EAGER_MS) {
                 each.rest(nowMs);
             } else if (each.nextMs <= nowMs) {
+                if (nowMs < EAGER_MS && each.isIntroduced()) {
+                    repeated.add(address);
+                } else {
+                    due.add(address);
+                }
                 each.tried(nowMs, present.isEmpty() ? LONGEST_ALONE_MS : LONGEST_MS);
-                due.add(address);
             }
         });
+        repeated.stream().limit(EAGER_PEERS).forEach(due::add);
         return due;
     }
 
@@ -164,6 +166,10 @@ final class JoinSchedule {
 
         boolean isPeer() {
             return nodeId.isEmpty();
+        }
+
+        boolean isIntroduced() {
+            return isPeer() && pauseMs > FIRST_MS && failures == 0;
         }
 
         boolean isForgotten(long nowMs) {

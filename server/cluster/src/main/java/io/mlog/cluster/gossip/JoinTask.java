@@ -65,6 +65,7 @@ final class JoinTask implements AutoCloseable {
     private final Thread thread =
             Thread.ofVirtual().name("gossip-joining").unstarted(this::introduceAll);
     private volatile @Nullable Answer firstAnswer;
+    private volatile boolean anyWentAway;
     private volatile boolean closed;
 
     /** The boots that the first answering peer knows, and until when this node waits for them. */
@@ -178,6 +179,7 @@ final class JoinTask implements AutoCloseable {
     }
 
     private void wentAway(Member member) {
+        anyWentAway = true;
         schedule.wentAway(member.nodeId(), member.gossipAddress(), nowMs());
     }
 
@@ -214,8 +216,10 @@ final class JoinTask implements AutoCloseable {
                 new Sync(
                         false,
                         List.of(new MemberStatusRecord(boot, Status.ALIVE, incarnation.get())));
+        // A peer that is still starting is slow, and another handshake would slow it further.
+        boolean afresh = anyWentAway || nowMs() >= PEERS_START_MS;
         transport
-                .contact(address, contacts.correlation(address), introduction)
+                .contact(address, contacts.correlation(address), introduction, afresh)
                 .whenComplete((done, e) -> {
                     if (e == null) {
                         schedule.delivered(address, nowMs());

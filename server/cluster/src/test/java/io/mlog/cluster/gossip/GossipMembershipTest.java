@@ -21,9 +21,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class GossipMembershipTest {
-    /** With time enough for others to describe themselves, which nobody waits out. */
+    /** With time enough for tags, and for pings: a joining node does not wait for a suspect. */
     private static final GossipTiming TAGS_IN_TIME =
-            new GossipTiming(500, 350, 2, 100, 5_000, 60_000);
+            new GossipTiming(60_000, 30_000, 2, 100, 5_000, 60_000);
 
     @Test
     void nodesThatAreToldOfOneOtherKnowAll() throws Exception {
@@ -43,8 +43,8 @@ class GossipMembershipTest {
 
     @Test
     void joinedIsToldWhenAllWhomAPeerKnowsAreKnown() throws Exception {
-        try (Gossiper first = Gossiper.start("node-1");
-                Gossiper second = Gossiper.start("node-2", first)) {
+        try (Gossiper first = Gossiper.of("node-1").timing(TAGS_IN_TIME).start();
+                Gossiper second = Gossiper.of("node-2").timing(TAGS_IN_TIME).peers(first).start()) {
             first.membership.joined().get(30, TimeUnit.SECONDS);
             second.awaitMembers(first);
             first.awaitMembers(second);

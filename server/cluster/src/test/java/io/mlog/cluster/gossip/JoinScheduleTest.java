@@ -35,14 +35,15 @@ class JoinScheduleTest {
     }
 
     @Test
-    void onlyAFewOfManyPresentPeersAreAskedAgain() {
+    void onlyAFewOfManyPeersAreAskedAgainWithoutAFailure() {
         List<HostPort> peers =
                 IntStream.rangeClosed(1, 20).mapToObj(port -> new HostPort("peer", port)).toList();
         JoinSchedule many = new JoinSchedule(peers);
 
         assertThat(many.due(0, NOBODY)).isEqualTo(peers);
-        assertThat(many.due(100, peers.subList(0, 19)))
-                .containsExactly(peers.get(0), peers.get(1), peers.get(19));
+        many.undelivered(peers.get(19));
+        assertThat(many.due(100, NOBODY))
+                .containsExactlyInAnyOrder(peers.get(0), peers.get(1), peers.get(19));
     }
 
     @Test

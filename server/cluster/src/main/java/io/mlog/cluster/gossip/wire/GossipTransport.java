@@ -105,12 +105,16 @@ public final class GossipTransport implements Transport, GossipListener.Context 
      *     IOException}
      */
     public CompletableFuture<Void> contact(HostPort peer, Packet packet) {
-        return contact(peer, "", packet);
+        return contact(peer, "", packet, true);
     }
 
-    /** The same with a correlation id, which the response carries. */
-    public CompletableFuture<Void> contact(HostPort peer, String correlation, Packet packet) {
-        return post(peer, correlation, packet, true);
+    /**
+     * The same with a correlation id, which the response carries; keeps an old connection unless
+     * {@code afresh}.
+     */
+    public CompletableFuture<Void> contact(
+            HostPort peer, String correlation, Packet packet, boolean afresh) {
+        return post(peer, correlation, packet, afresh);
     }
 
     /** Closes the port and all connections; does not wait for the threads to end. */
