@@ -137,30 +137,28 @@ public final class ClusterProcesses implements AutoCloseable {
     public void startWithObservers() throws Exception {
         startTogether(brokers, "--bootstrap");
         int voters = Math.min(5, brokers.size() - 1 + brokers.size() % 2);
-        Await.until(
-                LIMIT,
-                "every broker is in service, and " + voters + " vote",
-                () -> {
-                    String cluster = describe(1);
-                    return count(cluster, "\"state\":\"up\"") == brokers.size()
-                            && count(cluster, "\"voter\"") == voters;
-                });
+        IntStream.rangeClosed(1, size()).forEach(node -> awaitVoters(node, voters));
     }
 
-    /** Waits until every broker is in service and votes. */
+    /** Waits until each broker knows that every broker is in service and votes. */
     public void awaitAllVote() {
-        awaitAllVote(1);
+        IntStream.rangeClosed(1, size()).forEach(this::awaitAllVote);
     }
 
     /** The same, as {@code node} knows. */
     public void awaitAllVote(int node) {
+        awaitVoters(node, size());
+    }
+
+    private void awaitVoters(int node, int voters) {
         Await.until(
                 LIMIT,
-                "every broker is in service and votes",
+                "node-%d knows that every broker is in service, and that %d vote"
+                        .formatted(node, voters),
                 () -> {
                     String cluster = describe(node);
                     return count(cluster, "\"state\":\"up\"") == brokers.size()
-                            && count(cluster, "\"voter\"") == brokers.size();
+                            && count(cluster, "\"voter\"") == voters;
                 });
     }
 
@@ -182,7 +180,8 @@ public final class ClusterProcesses implements AutoCloseable {
         String before = "\"leaderNodeId\":\"node-";
         int at = description.indexOf(before);
         if (at < 0) {
-            throw new AssertionError("nobody leads " + topic + ": " + description);
+            // An AssertionError would end a wait for the next leader.
+            throw new IllegalStateException("nobody leads " + topic + ": " + description);
         }
         return description.charAt(at + before.length()) - '0';
     }
