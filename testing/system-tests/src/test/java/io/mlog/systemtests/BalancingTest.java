@@ -105,7 +105,7 @@ class BalancingTest {
         long began = System.nanoTime();
         cluster.join(folder);
         awaitPlan("some replicas have moved", plan -> plan.brokers().getLast().replicas() >= 4);
-        int controller = new ClusterView(cluster).raftLeader(1).orElseThrow();
+        int controller = new ClusterView(cluster).awaitController(LIMIT, 1);
         cluster.node(controller).kill9();
         cluster.startAgain(List.of(controller));
         awaitPlan(
@@ -119,7 +119,7 @@ class BalancingTest {
                     return plan.state().equals("balanced");
                 });
 
-        assertThat(replicas()).containsOnly(18);
+        awaitReplicas(18, 18, 18, 18);
         assertThat(recordsByPartition("orders")).hasSize(24).containsOnly(20);
     }
 
@@ -152,8 +152,7 @@ class BalancingTest {
         assertThat(assignments("orders")).allSatisfy(replicas -> assertThat(replicas).hasSize(3));
 
         cluster.startAgain(List.of(number(dead)));
-        Await.until(
-                LIMIT, dead + " has its share again", () -> replicas().equals(List.of(6, 6, 6, 6)));
+        awaitReplicas(6, 6, 6, 6);
         assertThat(recordsByPartition("orders")).hasSize(8).containsOnly(10);
     }
 
@@ -211,8 +210,7 @@ class BalancingTest {
         assertThat(replicas()).containsExactly(6, 0, 0);
 
         run("topic", "reassign", "orders", "--unpin").ok();
-        Await.until(
-                LIMIT, "all brokers share the topic", () -> replicas().equals(List.of(2, 2, 2)));
+        awaitReplicas(2, 2, 2);
     }
 
     private void aDecommissioningCanBeCancelled() throws Exception {
@@ -220,12 +218,11 @@ class BalancingTest {
         awaitPlan(
                 "the broker is drained without further requests",
                 plan -> causes(plan).contains("BALANCE_DRAINED"));
-        assertThat(replicas()).containsExactly(3, 3, 0);
+        awaitReplicas(3, 3, 0);
 
         assertThat(run("cluster", "leave", "node-3", "--cancel").ok().out())
                 .contains("node-3 stays in the cluster");
-        Await.until(
-                LIMIT, "the broker has its share again", () -> replicas().equals(List.of(2, 2, 2)));
+        awaitReplicas(2, 2, 2);
     }
 
     private void aVoterMovesToARackThatHasNone() throws Exception {
@@ -344,6 +341,14 @@ class BalancingTest {
 
     private static List<String> causes(DescribeBalance.Response plan) {
         return plan.blockers().stream().map(Finding::cause).toList();
+    }
+
+    /** The broker that responds can be behind the controller. */
+    private void awaitReplicas(Integer... counts) {
+        Await.until(
+                LIMIT,
+                "replica counts of " + List.of(counts),
+                () -> replicas().equals(List.of(counts)));
     }
 
     private List<Integer> replicas() {

@@ -42,6 +42,19 @@ public final class ClusterView {
         return number(JSON.readTree(cluster.describe(asked)).path("raft").path("leader"));
     }
 
+    /** The controller, as {@code asked} knows. Waits if an election is in progress. */
+    public int awaitController(Duration limit, int asked) {
+        int[] found = new int[1];
+        Await.until(
+                limit,
+                "a controller",
+                () -> {
+                    found[0] = raftLeader(asked).orElse(0);
+                    return found[0] > 0;
+                });
+        return found[0];
+    }
+
     /** What a node holds of a partition; empty when it holds nothing. */
     public Optional<Copy> copy(int node, String topic, int partition) throws Exception {
         JsonNode log = partition(node, topic, partition).path("log");
