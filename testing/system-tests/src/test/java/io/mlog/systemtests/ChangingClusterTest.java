@@ -81,11 +81,14 @@ class ChangingClusterTest {
                 () -> cluster.node(2).http("/safe-to-stop").body().equals("yes\n"));
 
         cluster.node(3).kill9();
+        // Gossip reports the missing voter before the controller has shrunk the ISRs.
         Await.until(
                 LIMIT,
-                "node-3 is missed",
-                () -> cluster.node(2).http("/safe-to-stop").statusCode() == 503);
-        assertThat(cluster.node(2).http("/safe-to-stop").body())
+                "node-3 has left the ISRs",
+                () -> cluster.node(2).http("/safe-to-stop").body().contains("2 partitions"));
+        var unsafe = cluster.node(2).http("/safe-to-stop");
+        assertThat(unsafe.statusCode()).isEqualTo(503);
+        assertThat(unsafe.body())
                 .contains(
                         "1 of 3 voters left",
                         "2 partitions would have too few in-sync replicas for acks=all");

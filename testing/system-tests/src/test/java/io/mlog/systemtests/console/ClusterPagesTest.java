@@ -75,13 +75,13 @@ final class ClusterPagesTest {
                 .play("closed")
                 .see("this broker")
                 .accessible();
-        assertThat(setting("node-2", "log-level")).isEqualTo("warn");
+        awaitSetting("node-2", "log-level", "warn");
+        awaitSetting("node-3", "retention-ms", "172800000");
         assertThat(setting("node-3", "log-level")).isEqualTo("info");
-        assertThat(setting("node-3", "retention-ms")).isEqualTo("172800000");
 
         browser.press("Change log-level").fill(VALUE, "");
         console.runShownCommand().ok();
-        assertThat(setting("node-2", "log-level")).isEqualTo("info");
+        awaitSetting("node-2", "log-level", "info");
 
         console.asReader("/brokers?name=node-2")
                 .see(DENIED)
@@ -227,6 +227,13 @@ final class ClusterPagesTest {
         admin.alterConfigs(
                 new AlterConfigs.Request(
                         Optional.empty(), Optional.empty(), Map.of(setting, Optional.of(value))));
+    }
+
+    private void awaitSetting(String node, String name, String value) {
+        Await.until(
+                SecureConsole.LIMIT,
+                name + "=" + value + " on " + node,
+                () -> setting(node, name).equals(value));
     }
 
     private String setting(String node, String name) {

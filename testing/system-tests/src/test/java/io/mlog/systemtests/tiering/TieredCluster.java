@@ -2,6 +2,7 @@ package io.mlog.systemtests.tiering;
 
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.nio.file.Path;
@@ -97,6 +98,17 @@ public final class TieredCluster implements AutoCloseable {
                             && partition.isr().size() == replicas.size()
                             && replicas.contains(partition.leader().id());
                 });
+        // Until it has applied the change, the previous leader still returns its own offsets.
+        ClusterView view = new ClusterView(processes);
+        for (int node : ALL) {
+            BrokerProcess broker = processes.node(node);
+            if (broker.process().isAlive()
+                    && replicas.stream().map(this::broker).noneMatch(broker::equals)) {
+                topic.await(
+                        "node-" + node + " has no replica",
+                        () -> view.copy(node, topic.name(), 0).isEmpty());
+            }
+        }
     }
 
     @Override

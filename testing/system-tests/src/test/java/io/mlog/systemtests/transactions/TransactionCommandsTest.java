@@ -150,8 +150,12 @@ class TransactionCommandsTest {
 
                 Await.until(
                         Shop.LIMIT,
-                        "all coordinators",
-                        () -> admin.listTransactions(false).gaps().isEmpty());
+                        "all coordinators, and the markers of the committed transaction",
+                        () -> {
+                            TransactionList open = admin.listTransactions(false);
+                            return open.gaps().isEmpty()
+                                    && open.transactions().size() <= ids.size();
+                        });
                 List<TransactionStatus> listed = admin.listTransactions(false).transactions();
                 assertThat(listed).extracting(TransactionStatus::transactionalId).isEqualTo(ids);
                 assertThat(listed.stream().map(TransactionStatus::coordinatorNodeId).distinct())
