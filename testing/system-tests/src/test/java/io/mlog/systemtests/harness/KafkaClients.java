@@ -46,6 +46,17 @@ public final class KafkaClients {
         return Admin.create(settings(address, Map.of()));
     }
 
+    /**
+     * For requests that create hundreds of partitions. By default, the client repeats a request
+     * after 30 s, and then fails because the topic exists.
+     */
+    public static Admin patientAdmin(String address) {
+        return Admin.create(
+                settings(
+                        address,
+                        Map.of("request.timeout.ms", 240_000, "default.api.timeout.ms", 240_000)));
+    }
+
     private static Map<String, Object> settings(String address, Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(Logins.forKafka(address));
         settings.putAll(more);

@@ -77,7 +77,7 @@ class SmallestBrokerTest {
 
     @Test
     void concurrentTopicsAndAReassignmentCannotOverfillTheSmallBroker() throws Exception {
-        try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+        try (Admin admin = KafkaClients.patientAdmin(cluster.addresses())) {
             int small = id(admin, 3);
             List<NewTopic> topics =
                     IntStream.range(0, 3).mapToObj(n -> on(small, "small-" + n, 1_200)).toList();
