@@ -21,7 +21,11 @@ final class SocketOwners implements ProxyPort.Callers {
     private static final Path PROC = Path.of("/proc");
     private static final int LOCAL = 1;
     private static final int REMOTE = 2;
+    private static final int STATE = 3;
     private static final int INODE = 9;
+
+    /** The state of a caller that has closed its socket before the connection was accepted. */
+    private static final String FIN_WAIT2 = "05";
 
     private static final Pattern SPACES = Pattern.compile(" +");
 
@@ -75,9 +79,12 @@ final class SocketOwners implements ProxyPort.Callers {
         List<String> lines = Files.readAllLines(PROC.resolve("net").resolve(table));
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = SPACES.split(line.strip(), INODE + 2);
-            if (fields.length > INODE && !fields[INODE].equals("0")) {
-                inodes.put(
-                        port(fields[LOCAL]) + port(fields[REMOTE]), Long.parseLong(fields[INODE]));
+            if (fields.length > INODE
+                    && (!fields[INODE].equals("0") || fields[STATE].equals(FIN_WAIT2))) {
+                inodes.merge(
+                        port(fields[LOCAL]) + port(fields[REMOTE]),
+                        Long.parseLong(fields[INODE]),
+                        Math::max);
             }
         }
     }
