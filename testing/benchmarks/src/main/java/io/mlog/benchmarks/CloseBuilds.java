@@ -1,6 +1,5 @@
 package io.mlog.benchmarks;
 
-import io.mlog.benchmarks.ClientProgram.Records;
 import io.mlog.benchmarks.brokers.Candidate;
 import io.mlog.benchmarks.brokers.Cluster;
 import io.mlog.benchmarks.brokers.WorkFolder;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Compares builds of mlog that differ by a few percent, which is less than a shared machine drifts
@@ -27,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class CloseBuilds {
     private static final int TURNS = 20;
 
-    /** Their latencies do not count, as in {@link InTurnProducer}; their CPU does. */
+    /** Their latencies do not count; their CPU does. */
     private static final int WARMING_TURNS = 6;
 
     private final Table table;
@@ -43,7 +41,7 @@ public final class CloseBuilds {
         int brokers = Integer.parseInt(arguments[1]);
         double scale = Double.parseDouble(arguments[2]);
         List<Records> loads =
-                Stream.of(Rows.LARGE, Rows.SINGLE, Rows.STEADY)
+                Stream.of(Records.LARGE, Records.SINGLE, Records.STEADY)
                         .filter(load -> List.of(arguments[3].split(",")).contains(load.topic()))
                         .map(load -> load.scaled(scale))
                         .toList();
@@ -117,18 +115,15 @@ public final class CloseBuilds {
         private double seconds;
 
         Turns(Cluster cluster, Records load) throws IOException {
-            Map<String, Object> settings = InTurnProducer.settings(load.settings().split(" "));
-            settings.putAll(cluster.loadSettings());
+
             this.cluster = cluster;
             this.turn = load.scaled(1.0 / TURNS);
             this.cpuBefore = cluster.cpuSeconds();
-            this.producer =
-                    new KafkaProducer<>(
-                            settings, new ByteArraySerializer(), new ByteArraySerializer());
+            this.producer = cluster.producer(load.settings());
         }
 
         void take(int number) {
-            InTurnProducer writer = new InTurnProducer((int) turn.count(), turn.perSecond());
+            InTurnProducer writer = new InTurnProducer(turn.count(), turn.perSecond());
             seconds +=
                     writer.write(producer, turn.topic(), turn.partitions(), new byte[turn.bytes()]);
             if (number >= WARMING_TURNS) {

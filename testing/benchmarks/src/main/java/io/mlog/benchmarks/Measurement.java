@@ -10,8 +10,4 @@ public record Measurement(double cpuSeconds, double value, double p50Ms, double 
     static Measurement ofValue(double value) {
         return new Measurement(Double.NaN, value, Double.NaN, Double.NaN);
     }
-
-    static Measurement ofCpu(double seconds) {
-        return new Measurement(seconds, Double.NaN, Double.NaN, Double.NaN);
-    }
 }

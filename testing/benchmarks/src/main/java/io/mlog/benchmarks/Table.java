@@ -3,14 +3,13 @@ package io.mlog.benchmarks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * The comparison as a Markdown table: the median over the rounds, and in brackets the median of
- * each round's ratio to the first candidate in the same round, which a drift of the machine between
+ * A script's results as a Markdown table: the median over the rounds, and then the median of each
+ * round's ratio to the first candidate in the same round, which a drift of the machine between
  * rounds does not touch; of several rounds also the lowest and the highest ratio.
  */
 public final class Table {
@@ -45,23 +44,23 @@ public final class Table {
     /** The median of the candidate's ratios to the reference, as the table shows it. */
     public double ratio(String row, String candidate, ToDoubleFunction<Measurement> figure) {
         Map<String, List<Measurement>> candidates = rows.getOrDefault(row, Map.of());
-        return medianOf(
-                ratios(
+        return ratios(
                         candidates.getOrDefault(candidate, List.of()),
                         candidates.getOrDefault(reference, List.of()),
-                        figure));
+                        figure)
+                .median();
     }
 
     /** The median of the candidate's figures, as the table shows it. */
     public double median(String row, String candidate, ToDoubleFunction<Measurement> figure) {
         List<Measurement> all = rows.getOrDefault(row, Map.of()).getOrDefault(candidate, List.of());
-        return medianOf(all.stream().mapToDouble(figure).toArray());
+        return Spread.of(all.stream().mapToDouble(figure)).median();
     }
 
     @Override
     public String toString() {
         StringBuilder out = new StringBuilder("| work | broker |");
-        COLUMNS.forEach(column -> out.append(' ').append(column.title).append(" (ratio) |"));
+        COLUMNS.forEach(column -> out.append(' ').append(column.title).append("; ratio |"));
         out.append("\n|---|---|---|---|---|---|\n");
         rows.forEach((row, candidates) ->
                 candidates.keySet().forEach(name -> appendRow(out, row, candidates, name)));
@@ -82,49 +81,17 @@ public final class Table {
     @SuppressWarnings("ReferenceEquality") // whether it is the reference itself
     private static String cell(
             List<Measurement> all, List<Measurement> base, ToDoubleFunction<Measurement> figure) {
-        double value = medianOf(all.stream().mapToDouble(figure).toArray());
-        if (Double.isNaN(value)) {
-            return "";
-        }
-        String shown = String.format(Locale.ROOT, value >= 1000 ? "%,.0f" : "%.2f", value);
-        if (all == base) {
-            return shown;
-        }
-        double[] ratios = ratios(all, base, figure);
-        double ratio = medianOf(ratios);
-        if (!Double.isFinite(ratio)) {
-            return shown;
-        }
-        String spread =
-                ratios.length == 1
-                        ? ""
-                        : String.format(
-                                Locale.ROOT,
-                                ", %.2f to %.2f",
-                                ratios[0],
-                                ratios[ratios.length - 1]);
-        return shown + String.format(Locale.ROOT, " (%.2f×%s)", ratio, spread);
+        String shown = Spread.of(all.stream().mapToDouble(figure)).medianText();
+        String ratio = all == base ? "" : ratios(all, base, figure).rangeText();
+        return ratio.isEmpty() ? shown : shown + "; " + ratio;
     }
 
-    /** The ratio of each round, in ascending order. */
-    private static double[] ratios(
+    private static Spread ratios(
             List<Measurement> all, List<Measurement> base, ToDoubleFunction<Measurement> figure) {
-        return IntStream.range(0, Math.min(all.size(), base.size()))
-                .mapToDouble(round ->
-                        figure.applyAsDouble(all.get(round))
-                                / figure.applyAsDouble(base.get(round)))
-                .sorted()
-                .toArray();
-    }
-
-    /** NaN when there is nothing, or nothing that was measured. */
-    private static double medianOf(double[] figures) {
-        double[] sorted = figures.clone();
-        java.util.Arrays.sort(sorted);
-        int middle = sorted.length / 2;
-        if (sorted.length == 0) {
-            return Double.NaN;
-        }
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+        return Spread.of(
+                IntStream.range(0, Math.min(all.size(), base.size()))
+                        .mapToDouble(round ->
+                                figure.applyAsDouble(all.get(round))
+                                        / figure.applyAsDouble(base.get(round))));
     }
 }

@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The process of one broker, with what the operating system accounts to it. */
@@ -21,8 +22,10 @@ final class BrokerProcess {
     }
 
     /** Starts it; what it says is added to {@code log}. */
-    static BrokerProcess start(List<String> command, Path log) throws IOException {
+    static BrokerProcess start(List<String> command, Map<String, String> environment, Path log)
+            throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(environment);
         // A broker's S3 client must not ask a cloud's metadata service for anything.
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         return new BrokerProcess(
@@ -38,7 +41,7 @@ final class BrokerProcess {
      */
     void awaitAnswer(int port) throws IOException, InterruptedException {
         byte[] apiVersions = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
-        long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(180);
         while (System.nanoTime() < giveUp && process.isAlive()) {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress("127.0.0.1", port), 1000);
@@ -48,8 +51,9 @@ final class BrokerProcess {
                     return;
                 }
             } catch (IOException notYet) {
-                TimeUnit.MILLISECONDS.sleep(5);
+                // The broker is still starting.
             }
+            TimeUnit.MILLISECONDS.sleep(5);
         }
         throw new IOException(
                 "nothing answers on port " + port + "; the broker said: " + Files.readString(log));
@@ -73,15 +77,23 @@ final class BrokerProcess {
         throw new IOException("no VmRSS of process " + process.pid());
     }
 
-    /** Asks it to end; {@link #kill} makes sure of it. */
-    void end() {
+    /** Sends SIGTERM, and waits until the broker has shut down. */
+    void stop() throws IOException, InterruptedException {
         process.destroy();
+        if (!process.waitFor(2, TimeUnit.MINUTES)) {
+            throw new IOException("the broker did not shut down within two minutes");
+        }
     }
 
-    /** Gives it the time to end by itself, then kills it as {@code kill -9} does. */
-    void kill(long afterNanos) throws InterruptedException {
-        if (!process.waitFor(afterNanos, TimeUnit.NANOSECONDS)) {
-            process.destroyForcibly().waitFor();
+    /** Suspends the process, so that its connections stay open but silent. */
+    void freeze() throws IOException, InterruptedException {
+        if (new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid()).start().waitFor() != 0) {
+            throw new IOException("could not suspend process " + process.pid());
         }
+    }
+
+    /** Kills it as {@code kill -9} does. */
+    void kill() {
+        process.destroyForcibly().onExit().join();
     }
 }

@@ -24,6 +24,17 @@ public interface Candidate {
     /** What it is called in a table. */
     String name();
 
+    /** Decides which workloads a candidate runs. */
+    enum Kind {
+        KAFKA,
+        KAFKA_FSYNC,
+        MLOG
+    }
+
+    default Kind kind() {
+        return Kind.MLOG;
+    }
+
     /** Prepares an empty directory for the node and answers the command that starts it there. */
     List<String> prepare(Node node, List<Node> all) throws IOException, InterruptedException;
 
@@ -113,17 +124,8 @@ public interface Candidate {
         }
     }
 
-    /**
-     * Apache Kafka in KRaft mode, each process broker and controller.
-     *
-     * @param overrides settings that differ from its defaults, as name=value
-     */
-    record Kafka(String name, Path java, Path brokerJars, List<String> overrides)
-            implements Candidate {
-        /** With its defaults. */
-        public Kafka(String name, Path java, Path brokerJars) {
-            this(name, java, brokerJars, List.of());
-        }
+    /** Apache Kafka in KRaft mode, each process broker and controller. */
+    record Kafka(String name, Path brokerJars, Kind kind) implements Candidate {
 
         @Override
         public List<String> prepare(Node node, List<Node> all)
@@ -149,10 +151,18 @@ public interface Candidate {
                                     "transaction.state.log.replication.factor="
                                             + Math.min(3, all.size()),
                                     "transaction.state.log.min.isr=" + Math.min(2, all.size()),
+                                    "share.coordinator.state.topic.replication.factor="
+                                            + Math.min(3, all.size()),
+                                    "share.coordinator.state.topic.min.isr="
+                                            + Math.min(2, all.size()),
+                                    // The workers of a share group join sooner.
+                                    "group.share.min.heartbeat.interval.ms=1000",
+                                    "group.share.heartbeat.interval.ms=1000",
                                     "offsets.topic.replication.factor=" + Math.min(3, all.size())));
             Process format =
                     new ProcessBuilder(
                                     java(
+                                            "-XX:TieredStopAtLevel=1",
                                             "kafka.tools.StorageTool",
                                             "format",
                                             "-t",
@@ -168,11 +178,14 @@ public interface Candidate {
                                 + Files.readString(node.directory().resolve("format.log")));
             }
             List<String> command = java("kafka.Kafka", settings.toString());
-            overrides.forEach(setting -> command.addAll(List.of("--override", setting)));
+            if (kind == Kind.KAFKA_FSYNC) {
+                command.addAll(List.of("--override", "log.flush.interval.messages=1"));
+            }
             return command;
         }
 
         private List<String> java(String... arguments) {
+            Path java = Path.of(System.getProperty("java.home"), "bin", "java");
             List<String> command =
                     new ArrayList<>(List.of(java.toString(), "-Xmx1g", "-cp", brokerJars + "/*"));
             command.addAll(List.of(arguments));

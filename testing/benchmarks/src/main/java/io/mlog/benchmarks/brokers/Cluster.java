@@ -3,6 +3,7 @@ package io.mlog.benchmarks.brokers;
 import io.mlog.benchmarks.brokers.Candidate.Node;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,21 +14,35 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The brokers of one product, one or several, each a process that may be killed and started again.
  */
 public final class Cluster implements AutoCloseable {
+    /** Describing thousands of partitions more often would be a load of its own. */
+    public static final Duration DESCRIBE_POLL = Duration.ofMillis(500);
+
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
-    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final String LOG = "broker.log";
+    private static final int PRINTED_LOG_LINES = 20;
+
+    /** Omits the warning about a temporary data directory, which the benchmark itself causes. */
+    private static final Pattern WARNING = Pattern.compile(" (WARN|ERROR) (?!.*--data-dir)");
 
     private final Candidate candidate;
     private final Path directory;
@@ -35,7 +50,10 @@ public final class Cluster implements AutoCloseable {
     private final List<List<String>> commands = new ArrayList<>();
     private final List<BrokerProcess> processes = new ArrayList<>();
     private final Admin admin;
+    private final Extras extras;
     private final double startSeconds;
+    private final double startCpuSeconds;
+    private final double formationSeconds;
 
     /** Something that is asked until it is so; a failed question counts as "not yet". */
     public interface Question {
@@ -45,7 +63,14 @@ public final class Cluster implements AutoCloseable {
     /** Starts brokers on an empty directory and waits until they answer and are a cluster. */
     public Cluster(Candidate candidate, int size, Path directory)
             throws IOException, InterruptedException {
+        this(candidate, size, directory, Extras.NONE);
+    }
+
+    /** The same with further settings. */
+    public Cluster(Candidate candidate, int size, Path directory, Extras extras)
+            throws IOException, InterruptedException {
         this.candidate = candidate;
+        this.extras = extras;
         this.directory = directory;
         List<Integer> ports = freePorts(3 * size);
         for (int id = 1; id <= size; id++) {
@@ -59,16 +84,20 @@ public final class Cluster implements AutoCloseable {
                             ports.get(first + 2)));
         }
         for (Node node : nodes) {
-            commands.add(candidate.prepare(node, nodes));
+            commands.add(extras.addedTo(candidate.prepare(node, nodes), candidate.kind()));
         }
+        flushDisk();
+        long beganNanos = System.nanoTime();
         try {
             this.startSeconds = startAll();
+            this.startCpuSeconds = cpuSeconds();
             this.admin = Admin.create(Map.<String, Object>of("bootstrap.servers", addresses()));
         } catch (IOException | InterruptedException | RuntimeException e) {
-            endAll();
+            processes.forEach(BrokerProcess::kill);
             throw new IOException(candidate.name() + " did not start", e);
         }
         awaitAllNodes();
+        this.formationSeconds = (System.nanoTime() - beganNanos) / 1e9;
     }
 
     private double startAll() throws IOException, InterruptedException {
@@ -84,7 +113,7 @@ public final class Cluster implements AutoCloseable {
 
     private BrokerProcess begin(Node node) throws IOException {
         return BrokerProcess.start(
-                commands.get(node.id() - 1), node.directory().resolve("broker.log"));
+                commands.get(node.id() - 1), extras.environment(), node.directory().resolve(LOG));
     }
 
     private void awaitAllNodes() throws InterruptedException {
@@ -108,6 +137,27 @@ public final class Cluster implements AutoCloseable {
         return candidate.loadSettings(nodes);
     }
 
+    /** A new producer with these settings, as name=value and separated by spaces. */
+    public KafkaProducer<byte[], byte[]> producer(String settings) {
+        Map<String, Object> all = new HashMap<>(loadSettings());
+        for (String setting : settings.split(" ")) {
+            String[] parts = setting.split("=", 2);
+            all.put(parts[0], parts[1]);
+        }
+        return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /** A new consumer without a group, which fails instead of resetting its offset. */
+    public KafkaConsumer<byte[], byte[]> consumer() {
+        Map<String, Object> all = new HashMap<>(loadSettings());
+        all.put("auto.offset.reset", "none");
+        return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    public Candidate candidate() {
+        return candidate;
+    }
+
     public List<Node> nodes() {
         return List.copyOf(nodes);
     }
@@ -124,6 +174,45 @@ public final class Cluster implements AutoCloseable {
     /** From the start of the processes until each has answered once. */
     public double startSeconds() {
         return startSeconds;
+    }
+
+    /** The CPU time that the brokers used during {@link #startSeconds}. */
+    public double startCpuSeconds() {
+        return startCpuSeconds;
+    }
+
+    /** From the start of the processes until each has responded and the cluster lists all. */
+    public double formationSeconds() {
+        return formationSeconds;
+    }
+
+    /** Prints and counts the warnings and errors in the brokers' logs. */
+    public long warnings() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Node node : nodes) {
+            lines.addAll(Files.readAllLines(node.directory().resolve(LOG)));
+        }
+        lines.removeIf(WARNING.asPredicate().negate());
+        lines.stream().limit(PRINTED_LOG_LINES).forEach(System.err::println);
+        return lines.size();
+    }
+
+    /** Prints the end of each broker's log under a directory. */
+    public static void printLogs(Path directory) throws IOException {
+        try (Stream<Path> logs = Files.find(directory, 3, (file, _) -> file.endsWith(LOG))) {
+            for (Path log : logs.sorted().toList()) {
+                List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+                System.err.println("The end of " + directory.relativize(log) + ":");
+                lines.stream()
+                        .skip(Math.max(0, lines.size() - PRINTED_LOG_LINES))
+                        .forEach(System.err::println);
+            }
+        }
+    }
+
+    /** Writes the file system's dirty pages, which would otherwise disturb the next measurement. */
+    public void flushDisk() throws IOException, InterruptedException {
+        new ProcessBuilder("sync", "-f", directory.toString()).inheritIO().start().waitFor();
     }
 
     /** User and system time of all brokers since their start, in seconds. */
@@ -155,14 +244,20 @@ public final class Cluster implements AutoCloseable {
     /** The same with topic configs. */
     public void createTopic(String name, int partitions, Map<String, String> configs)
             throws InterruptedException {
+        requestTopic(name, partitions, configs);
+        awaitInSync(name);
+        awaitServed(name, partitions);
+    }
+
+    /** Creates the topic without waiting for its replicas. */
+    public void requestTopic(String name, int partitions, Map<String, String> configs)
+            throws InterruptedException {
         Map<String, String> all = new HashMap<>(configs);
         if (nodes.size() > 1) {
             all.put("min.insync.replicas", "2");
         }
         NewTopic topic = new NewTopic(name, partitions, (short) nodes.size()).configs(all);
         await("topic " + name + " is created", () -> isCreated(topic));
-        awaitInSync(name);
-        awaitServed(name, partitions);
     }
 
     /**
@@ -205,6 +300,7 @@ public final class Cluster implements AutoCloseable {
     public void awaitInSync(String topic) throws InterruptedException {
         await(
                 "all replicas of " + topic + " are in sync",
+                DESCRIBE_POLL,
                 () ->
                         partitions(topic).stream()
                                 .allMatch(each ->
@@ -223,15 +319,25 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Kills the node as {@code kill -9} does. */
-    public void kill(int id) throws InterruptedException {
-        processes.get(id - 1).kill(0);
+    public void kill(int id) {
+        processes.get(id - 1).kill();
+    }
+
+    /** Shuts the node down cleanly. */
+    public void stop(int id) throws IOException, InterruptedException {
+        processes.get(id - 1).stop();
+    }
+
+    /** Suspends the node, like a machine that fails silently. */
+    public void freeze(int id) throws IOException, InterruptedException {
+        processes.get(id - 1).freeze();
     }
 
     /** Starts it again and waits until it has joined and the topic is in sync. */
     public void startAgain(int id, String topic) throws IOException, InterruptedException {
-        processes.set(id - 1, begin(nodes.get(id - 1)));
-        awaitInSync(topic);
+        secondsToAnswerAgain(id);
         awaitAllNodes();
+        awaitInSync(topic);
     }
 
     /**
@@ -248,6 +354,11 @@ public final class Cluster implements AutoCloseable {
 
     /** Asks until it is so, or fails when it takes too long. */
     public void await(String what, Question question) throws InterruptedException {
+        await(what, POLL, question);
+    }
+
+    /** The same with this pause between the attempts. */
+    public void await(String what, Duration pause, Question question) throws InterruptedException {
         long end = System.nanoTime() + LIMIT_NANOS;
         Exception last = null;
         while (System.nanoTime() < end) {
@@ -260,7 +371,7 @@ public final class Cluster implements AutoCloseable {
             } catch (Exception e) {
                 last = e;
             }
-            TimeUnit.MILLISECONDS.sleep(100);
+            Thread.sleep(pause);
         }
         throw new IllegalStateException(candidate.name() + ": waited in vain until " + what, last);
     }
@@ -279,21 +390,10 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private void endAll() {
-        processes.forEach(BrokerProcess::end);
-        long end = System.nanoTime() + END_NANOS;
-        try {
-            for (BrokerProcess process : processes) {
-                process.kill(end - System.nanoTime());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
+    /** Kills the brokers, because their data is not used again. */
     @Override
     public void close() {
         admin.close(Duration.ofSeconds(1));
-        endAll();
+        processes.forEach(BrokerProcess::kill);
     }
 }

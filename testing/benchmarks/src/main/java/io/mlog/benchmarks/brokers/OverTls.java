@@ -20,6 +20,11 @@ public record OverTls(String name, Candidate plain) implements Candidate {
     private static final String PASSWORD = "benchmark";
 
     @Override
+    public Kind kind() {
+        return plain.kind();
+    }
+
+    @Override
     public List<String> prepare(Node node, List<Node> all)
             throws IOException, InterruptedException {
         Path pem = node.directory().resolveSibling("broker.pem");

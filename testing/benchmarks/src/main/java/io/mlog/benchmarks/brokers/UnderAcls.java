@@ -39,6 +39,7 @@ public record UnderAcls(String name, Candidate.Mlog open) implements Candidate {
                 new ArrayList<>(
                         List.of(
                                 allowAll(ResourceType.TOPIC, "*", PatternType.LITERAL),
+                                allowAll(ResourceType.GROUP, "*", PatternType.LITERAL),
                                 allowAll(ResourceType.TRANSACTIONAL_ID, "*", PatternType.LITERAL)));
         for (int i = rules.size(); i < RULES; i++) {
             rules.add(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkFolder {
     private final Path path;
+    private volatile boolean ending;
 
     private WorkFolder(Path path) {
         this.path = path;
@@ -41,7 +42,17 @@ public final class WorkFolder {
         return store.type() + ", " + store;
     }
 
+    /**
+     * Blocks after Ctrl-C, so that the caller neither records killed brokers nor starts new ones.
+     */
+    public void awaitExitIfEnding() throws InterruptedException {
+        if (ending) {
+            Thread.sleep(Long.MAX_VALUE);
+        }
+    }
+
     private void cleanUp() {
+        ending = true;
         ProcessHandle.current()
                 .descendants()
                 .forEach(process -> {

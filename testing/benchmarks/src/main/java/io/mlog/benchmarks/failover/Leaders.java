@@ -1,6 +1,5 @@
 package io.mlog.benchmarks.failover;
 
-import io.mlog.benchmarks.brokers.Candidate;
 import io.mlog.benchmarks.brokers.Candidate.Node;
 import io.mlog.benchmarks.brokers.Cluster;
 import java.util.Map;
@@ -11,18 +10,40 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /** Which nodes of a cluster lead: its metadata, and the partitions of a topic. */
-record Leaders(Candidate candidate, Cluster cluster, String topic) {
-    /** Number of the node that leads the metadata. */
-    int metadata() throws InterruptedException {
+record Leaders(Cluster cluster, String topic) {
+    /** The number of the controller's node, once the quorum can survive a failure. */
+    int controller() throws InterruptedException {
+        cluster.await(
+                "three brokers are voters",
+                () ->
+                        cluster.admin().describeMetadataQuorum().quorumInfo().get().voters().size()
+                                >= 3);
         int[] leader = new int[1];
         cluster.await(
                 "somebody leads the metadata",
                 () -> {
                     leader[0] =
-                            candidate.metadataLeader(cluster.admin(), cluster.nodes().getFirst());
+                            cluster.candidate()
+                                    .metadataLeader(cluster.admin(), cluster.nodes().getFirst());
                     return leader[0] > 0;
                 });
         return leader[0];
+    }
+
+    int notController() throws InterruptedException {
+        return controller() % cluster.nodes().size() + 1;
+    }
+
+    /** Gives each partition back to its preferred leader. */
+    void restorePreferred() throws InterruptedException {
+        cluster.await(
+                topic + " has its preferred leaders",
+                Cluster.DESCRIBE_POLL,
+                () -> {
+                    electPreferred();
+                    return cluster.partitions(topic).stream()
+                            .allMatch(each -> each.replicas().getFirst().equals(each.leader()));
+                });
     }
 
     /** A partition that the node leads, which is given its own back when it has lost it. */

@@ -1,7 +1,4 @@
-/**
- * How long nothing is acknowledged after {@code kill -9} of a leader: clusters of three brokers of
- * mlog and of Apache Kafka, by the same client. Nothing depends on it.
- */
+/** The workloads of the comparison in which a broker stops, fails or returns. */
 @NullMarked
 package io.mlog.benchmarks.failover;
 

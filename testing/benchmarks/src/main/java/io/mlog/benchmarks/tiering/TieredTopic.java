@@ -2,19 +2,14 @@ package io.mlog.benchmarks.tiering;
 
 import io.mlog.benchmarks.InTurnProducer;
 import io.mlog.benchmarks.brokers.Cluster;
+import io.mlog.benchmarks.loads.Consume;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The benchmarks' topic on one broker. It has one partition with records of 1 KiB. */
 record TieredTopic(Cluster broker) {
@@ -27,7 +22,6 @@ record TieredTopic(Cluster broker) {
 
     private static final String NAME = "tiered";
     private static final TopicPartition PARTITION = new TopicPartition(NAME, 0);
-    private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
 
     void create(Map<String, String> configs) throws InterruptedException {
         broker.createTopic(NAME, 1, configs);
@@ -41,19 +35,13 @@ record TieredTopic(Cluster broker) {
                         "local.retention.bytes", "1",
                         "segment.bytes", String.valueOf(OBJECT_BYTES)));
         // Only full batches are sent, so that all brokers store the same batches.
-        try (var producer = producer(Map.of("batch.size", 65_536, "linger.ms", 10_000))) {
+        try (var producer = broker.producer("batch.size=65536 linger.ms=10000")) {
             // The further records close the last segment and the last object that are read.
             write(producer, new InTurnProducer(records + 2 * OBJECT_RECORDS, 0));
         }
         broker.await(
                 "the records have left the local log",
                 () -> offset(OffsetSpec.earliestLocal()) >= records);
-    }
-
-    KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.putAll(broker.loadSettings());
-        return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     /** Returns the seconds until all records were acknowledged. */
@@ -67,25 +55,7 @@ record TieredTopic(Cluster broker) {
      * Reads the first records with a new consumer that has default settings; returns the seconds.
      */
     double read(int records) throws IOException {
-        Map<String, Object> settings = new HashMap<>(broker.loadSettings());
-        settings.put("auto.offset.reset", "none");
-        try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer.assign(List.of(PARTITION));
-            consumer.seek(PARTITION, 0);
-            consumer.partitionsFor(NAME); // connects before the clock runs
-            long beganNanos = System.nanoTime();
-            for (long next = 0; next < records; ) {
-                int count = consumer.poll(STALL_LIMIT).count();
-                next += count;
-                if (count == 0 || consumer.position(PARTITION) != next) {
-                    throw new IOException(
-                            "the consumer stalled or skipped records before offset " + next);
-                }
-            }
-            return (System.nanoTime() - beganNanos) / 1e9;
-        }
+        return Consume.read(broker, PARTITION, records);
     }
 
     long offset(OffsetSpec which) throws InterruptedException, ExecutionException {

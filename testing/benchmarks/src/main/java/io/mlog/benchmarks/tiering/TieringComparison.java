@@ -10,16 +10,16 @@ import java.util.Map;
 /**
  * Runs the benchmarks of tiered storage, one after the other.
  *
- * <p>Arguments: the checkout, the directory of Kafka's jars, and the options of {@code tiering.sh}.
+ * <p>Arguments: the checkout and the options of {@code tiering.sh}.
  */
 public final class TieringComparison {
-    private static final List<String> ROWS = List.of("read", "produce", "delay");
+    private static final List<String> ROWS = List.of("produce", "delay");
     private static final Map<String, String> DEFAULTS =
             Map.of(
                     "--rows", String.join(",", ROWS),
                     "--rounds", "5",
-                    "--warm-up", "6",
-                    "--mib", "2048",
+                    "--warm-up", "2",
+                    "--mib", "512",
                     "--seconds", "8",
                     "--rate", "20000",
                     "--other-disk", "/dev/shm",
@@ -36,7 +36,7 @@ public final class TieringComparison {
     private TieringComparison(NamedOptions options) {
         rows = options.choices("--rows", ROWS);
         rounds = new Rounds(options.number("--warm-up", 0, 99), options.number("--rounds", 1, 99));
-        mib = options.number("--mib", 256, 65_536);
+        mib = options.number("--mib", 64, 65_536);
         seconds = options.number("--seconds", 1, 600);
         rate = options.number("--rate", 100, 100_000);
         otherDisk = Path.of(options.text("--other-disk")).toAbsolutePath();
@@ -64,28 +64,26 @@ public final class TieringComparison {
             comparison =
                     new TieringComparison(
                             new NamedOptions(
-                                    DEFAULTS, List.of(arguments).subList(2, arguments.length)));
+                                    DEFAULTS, List.of(arguments).subList(1, arguments.length)));
         } catch (IllegalArgumentException e) {
             System.err.println("tiering.sh: " + e.getMessage());
             System.exit(2);
             return;
         }
-        comparison.run(Path.of(arguments[0]), Path.of(arguments[1]));
+        comparison.run(Path.of(arguments[0]));
     }
 
-    private void run(Path checkout, Path kafkaJars) throws Exception {
+    private void run(Path checkout) throws Exception {
         WorkFolder folder = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")));
         System.out.printf(
                 "Data on %s; medians of %d rounds.%n", folder.fileSystem(), rounds.measured());
         for (String row : rows) {
-            try (Brokers brokers = new Brokers(checkout, kafkaJars, folder.fresh())) {
-                switch (row) {
-                    case "read" -> new RemoteReads(brokers, rounds, mib).compareWithKafka();
-                    case "delay" ->
-                            new RemoteReads(brokers, rounds, mib / 4).fromSlowStore(delayMs);
-                    default ->
-                            new UploadLatency(rounds, rate, seconds)
-                                    .compare(brokers, WorkFolder.in(otherDisk));
+            try (Brokers brokers = new Brokers(checkout, folder.fresh())) {
+                if (row.equals("delay")) {
+                    new RemoteReads(mib).fromSlowStore(brokers, rounds, delayMs);
+                } else {
+                    new UploadLatency(rounds, rate, seconds)
+                            .compare(brokers, WorkFolder.in(otherDisk));
                 }
             }
         }

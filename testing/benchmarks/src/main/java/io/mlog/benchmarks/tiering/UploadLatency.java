@@ -78,8 +78,7 @@ final class UploadLatency {
     }
 
     private Measurement produce(TieredTopic topic) throws Exception {
-        try (var producer =
-                topic.producer(Map.of("acks", "all", "linger.ms", 0, "batch.size", 65_536))) {
+        try (var producer = topic.broker().producer("acks=all linger.ms=0 batch.size=65536")) {
             // The first record waits for the connection and the producer ID.
             topic.write(producer, new InTurnProducer(1, 0));
             InTurnProducer load = new InTurnProducer(records, rate);

@@ -1,5 +1,7 @@
-package io.mlog.benchmarks;
+package io.mlog.benchmarks.loads;
 
+import io.mlog.benchmarks.Figure;
+import io.mlog.benchmarks.Trial;
 import io.mlog.benchmarks.brokers.Cluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,10 +52,8 @@ final class ShareDrain {
     /**
      * Measures from the moment at which every worker has processed its first poll, which excludes
      * the joining of the group, until the topic is drained or the limit has passed.
-     *
-     * @return records per second, and the broker's CPU seconds per million records
      */
-    Measurement measure(int workers, Duration limit)
+    Map<Figure, Double> measure(int workers, Duration limit)
             throws IOException, InterruptedException, ExecutionException {
         startAtEarliestOffset();
         CountDownLatch joined = new CountDownLatch(workers);
@@ -82,17 +82,17 @@ final class ShareDrain {
         broker.admin().incrementalAlterConfigs(Map.of(resource, change)).all().get();
     }
 
-    private Measurement drain(Duration limit)
+    private Map<Figure, Double> drain(Duration limit)
             throws IOException, InterruptedException, ExecutionException {
         long confirmedBefore = confirmed.get();
         double cpuBefore = broker.cpuSeconds();
         long beganNanos = System.nanoTime();
         start.countDown();
         end.completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS).get();
-        double count = (double) (confirmed.get() - confirmedBefore);
-        double seconds = (System.nanoTime() - beganNanos) / 1e9;
-        double cpuSeconds = broker.cpuSeconds() - cpuBefore;
-        return new Measurement(cpuSeconds / count * 1e6, count / seconds, Double.NaN, Double.NaN);
+        return Trial.cost(
+                confirmed.get() - confirmedBefore,
+                Trial.secondsSince(beganNanos),
+                broker.cpuSeconds() - cpuBefore);
     }
 
     private void work(CountDownLatch joined) {

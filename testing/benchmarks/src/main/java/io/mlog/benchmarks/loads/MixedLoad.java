@@ -1,5 +1,7 @@
-package io.mlog.benchmarks;
+package io.mlog.benchmarks.loads;
 
+import io.mlog.benchmarks.Figure;
+import io.mlog.benchmarks.Trial;
 import io.mlog.benchmarks.brokers.Cluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -7,7 +9,9 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,22 +22,23 @@ import java.util.regex.Pattern;
  *
  * @param launcher {@code bin/mlog} of this checkout, whichever broker is measured
  * @param perSecond records per second
- * @param seconds length of the measurement
  */
-record MixedLoad(
-        Path launcher,
-        String topic,
-        int partitions,
-        int perSecond,
-        int bytes,
-        double warmUpSeconds,
-        double seconds) {
+public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes) {
+    public static final double MEASURED_SECONDS = 10;
+
     private static final String ACKNOWLEDGEMENTS = "\"acknowledgementLatency\"";
 
-    Measurement measure(Cluster cluster) throws IOException, InterruptedException {
-        cluster.createTopic(topic, partitions);
+    public Map<Figure, Double> measure(Trial trial) throws IOException, InterruptedException {
+        Cluster cluster = trial.cluster();
+        String topic = "mixed-" + partitions;
+        cluster.createTopic(topic, trial.scaled(partitions));
+        Duration measured = trial.seconds(MEASURED_SECONDS);
+        Duration warmUp = trial.nextWarmUp(Trial.Traffic.GROUPS, measured);
         Path errors = Files.createTempFile(cluster.directory(), "bench", ".log");
-        Process bench = new ProcessBuilder(command(cluster)).redirectError(errors.toFile()).start();
+        Process bench =
+                new ProcessBuilder(command(cluster, topic, warmUp, measured))
+                        .redirectError(errors.toFile())
+                        .start();
         double cpuSeconds = 0;
         String result = "";
         try (BufferedReader lines = bench.inputReader(StandardCharsets.UTF_8)) {
@@ -52,14 +57,18 @@ record MixedLoad(
             bench.destroyForcibly();
         }
         String latency = result.substring(result.indexOf(ACKNOWLEDGEMENTS));
-        return new Measurement(
-                cpuSeconds,
-                number(result, "recordsPerSecond"),
+        double records = number(result, "recordsPerSecond") * measured.toMillis() / 1000;
+        return Map.of(
+                Figure.CPU_PER_RECORD,
+                cpuSeconds * 1e6 / records,
+                Figure.P50,
                 number(latency, "p50Ms"),
+                Figure.P99,
                 number(latency, "p99Ms"));
     }
 
-    private List<String> command(Cluster cluster) throws IOException {
+    private List<String> command(Cluster cluster, String topic, Duration warmUp, Duration measured)
+            throws IOException {
         Properties connection = new Properties();
         connection.putAll(cluster.loadSettings());
         Path file = Files.createTempFile(cluster.directory(), "bench", ".properties");
@@ -74,14 +83,10 @@ record MixedLoad(
                 "--command-config=" + file,
                 "--rate=" + perSecond,
                 "--size=" + bytes,
-                "--warmup=" + duration(warmUpSeconds),
-                "--duration=" + duration(seconds),
+                "--warmup=" + warmUp.toMillis() + "ms",
+                "--duration=" + measured.toMillis() + "ms",
                 "--timeout=120s",
                 "--output=json");
-    }
-
-    private static String duration(double seconds) {
-        return Math.max(1, Math.round(seconds * 1000)) + "ms";
     }
 
     private static String phase(String name) {

@@ -1,4 +1,4 @@
-package io.mlog.benchmarks;
+package io.mlog.benchmarks.comparison;
 
 import io.mlog.benchmarks.brokers.Candidate;
 import java.nio.file.Files;
@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param brokers names of the brokers to run; empty for all
  * @param before another checkout of mlog, built, that runs too
  * @param data folder in which the brokers' data goes
+ * @param results the file of the run's figures, which may be that of an interrupted run
+ * @param write whether to rewrite the figures in the manual
  */
 record Options(
         int rounds,
@@ -24,21 +26,24 @@ record Options(
         Set<String> rows,
         Set<String> brokers,
         Optional<Path> before,
-        Path data) {
+        Path data,
+        Path results,
+        boolean write) {
+    private static final int LEAST_PUBLISHED_ROUNDS = 3;
+
     static final String USAGE =
             """
             usage: testing/benchmarks/compare.sh [OPTION]… [ROUNDS] [SCALE]
-              ROUNDS             how often each broker is measured (3)
-              SCALE              of the number of records; 0.05 is a quick check (1.0)
-              --rows NAME,…      only these: start, small, large, single, steady, consume, memory;
-                                 mixed-1, mixed-16, mixed-100, mixed-1000;
-                                 partitions; neighbour; transactions;
-                                 large-3, single-3, steady-3, mixed-3, transactions-3 (three brokers)
-              --brokers NAME,…   only these: kafka, kafka fsync, before os, before group, mlog os, mlog group;
-                                 only when named: mlog files, mlog acls, kafka tls, mlog tls;
-                                 ratios refer to the first that runs
-              --with CHECKOUT    another checkout of mlog with its dist/ runs too, as "before"
-              --data FOLDER      where the brokers' data goes, to choose the file system
+              ROUNDS             how often each broker is measured (5)
+              SCALE              multiplies durations and sizes; 0.02 is a quick check (1)
+              --write            rewrite the figures of the performance page and the README
+              --rows NAME,…      only these rows; docs/internals/benchmarks.md lists them
+              --brokers NAME,…   only these of: kafka, kafka fsync, before, mlog; and of those that run only
+                                 if named: before os, mlog os, mlog files, mlog acls, kafka tls, mlog tls.
+                                 The last is compared with each of the others.
+              --with CHECKOUT    also run another built checkout of mlog, as "before"
+              --data DIRECTORY   where the brokers' data goes, to choose the file system
+              --results FILE     store the figures there; if the file exists, resume its run
             """;
 
     /** Wrong input, with what to do about it. */
@@ -55,6 +60,12 @@ record Options(
         Set<String> brokers = Set.of();
         Optional<Path> before = Optional.empty();
         Path data = Path.of(System.getProperty("java.io.tmpdir"));
+        Path results =
+                Path.of(
+                        "target",
+                        "benchmarks",
+                        "%tF-%<tH%<tM%<tS.properties".formatted(System.currentTimeMillis()));
+        boolean write = false;
         List<String> numbers = new ArrayList<>();
         for (int at = 0; at < arguments.size(); at++) {
             String argument = arguments.get(at);
@@ -62,41 +73,48 @@ record Options(
                 numbers.add(argument);
                 continue;
             }
-            String value = at + 1 < arguments.size() ? arguments.get(++at) : "";
+            if (argument.equals("--write")) {
+                write = true;
+                continue;
+            }
+            if (at + 1 == arguments.size()) {
+                throw new Refused(argument + " is not an option, or lacks its value; see --help");
+            }
+            String value = arguments.get(++at);
             switch (argument) {
                 case "--rows" -> rows = names(value);
                 case "--brokers" -> brokers = names(value);
                 case "--with" -> before = Optional.of(folder(argument, value, "dist/lib"));
                 case "--data" -> data = folder(argument, value, "");
-                default -> throw new Refused("there is no option " + argument);
+                case "--results" -> results = Path.of(value);
+                default -> throw new Refused("there is no option " + argument + "; see --help");
             }
         }
         if (numbers.size() > 2) {
             throw new Refused("one argument too many: " + numbers.get(2));
         }
-        double rounds = number("ROUNDS", numbers.isEmpty() ? "3" : numbers.get(0), 1, 1000);
+        double rounds = number("ROUNDS", numbers.isEmpty() ? "5" : numbers.get(0), 1, 1000);
         if (rounds != Math.rint(rounds)) {
             throw new Refused("ROUNDS is a whole number, not " + rounds);
         }
-        return new Options(
-                (int) rounds,
-                number("SCALE", numbers.size() < 2 ? "1.0" : numbers.get(1), 0.001, 10),
-                rows,
-                brokers,
-                before,
-                data);
+        double scale = number("SCALE", numbers.size() < 2 ? "1" : numbers.get(1), 0.01, 2);
+        boolean whole = scale == 1 && rows.isEmpty() && brokers.isEmpty();
+        if (write && (!whole || rounds < LEAST_PUBLISHED_ROUNDS)) {
+            throw new Refused(
+                    "--write needs at least %d rounds at scale 1, without --rows and --brokers"
+                            .formatted(LEAST_PUBLISHED_ROUNDS));
+        }
+        return new Options((int) rounds, scale, rows, brokers, before, data, results, write);
     }
 
     /** The setups with the rows that were asked for. */
     List<Setup> chosenOf(List<Setup> all) throws Refused {
-        if (rows.isEmpty()) {
-            return all;
-        }
-        check("--rows", rows, all.stream().flatMap(Setup::rows).map(Setup.Row::name));
-        return all.stream()
-                .map(setup -> setup.only(rows))
-                .filter(setup -> setup.rows().findAny().isPresent())
-                .toList();
+        check("--rows", rows, all.stream().flatMap(setup -> setup.rows().stream()).map(Row::name));
+        return all.stream().map(setup -> setup.only(this::isChosen)).toList();
+    }
+
+    private boolean isChosen(Row row) {
+        return rows.isEmpty() ? row.section() != Row.Section.ON_REQUEST : rows.contains(row.name());
     }
 
     /** The brokers that were asked for, in that order. */

@@ -1,0 +1,56 @@
+package io.mlog.benchmarks;
+
+import java.util.Map;
+
+/** A quantity that a row of the comparison measures. */
+public enum Figure {
+    START_SECONDS("Time to the first response, s"),
+    START_CPU("CPU time of the start, s"),
+    MEMORY("Resident memory, MiB"),
+    RATE("Records/s"),
+    CPU_PER_RECORD("CPU per record, µs"),
+    P50("Median latency, ms"),
+    P99("p99 latency, ms"),
+    LONGEST_WAIT("Longest wait, ms"),
+    FAILOVER("Time to the next acknowledgement, s"),
+    CONTROLLER_FAILOVER("The same if it was the controller, s"),
+    ELECTION("Time until a new leader is elected, s"),
+    CREATION("Time until all have taken a record, s"),
+    WAIT_IN_CREATION("Another topic's longest wait during the creation, ms"),
+    WAIT_IN_STOP("The same during a clean stop, ms"),
+    WAIT_IN_KILL("The same during `kill -9`, ms"),
+    WAIT_IN_REJOIN("The same during a rejoin, ms"),
+    IDLE_CPU("Idle CPU, % of a core"),
+    SMALL_CPU("CPU time of the smaller case, s"),
+    LARGE_CPU("CPU time of the larger case, s"),
+    SMALL_SECONDS("Time of the smaller case, s"),
+    LARGE_SECONDS("Time of the larger case, s"),
+    GROWTH("Ratio of the two cases"),
+    WARNINGS("Warnings and errors in the logs");
+
+    private final String title;
+
+    Figure(String title) {
+        this.title = title;
+    }
+
+    public String title() {
+        return title;
+    }
+
+    /** Whether this ratio of one broker's figure to another's means that the first is worse. */
+    public boolean isWorse(double ratio) {
+        return this == RATE ? ratio < 1 : ratio > 1;
+    }
+
+    /** The figures of a load that ran in two sizes. */
+    public static Map<Figure, Double> cpuGrowth(double smallSeconds, double largeSeconds) {
+        return Map.of(
+                SMALL_CPU,
+                smallSeconds,
+                LARGE_CPU,
+                largeSeconds,
+                GROWTH,
+                largeSeconds / smallSeconds);
+    }
+}

@@ -1,0 +1,256 @@
+package io.mlog.benchmarks.comparison;
+
+import static io.mlog.benchmarks.comparison.Row.Section.ALONE;
+import static io.mlog.benchmarks.comparison.Row.Section.LATENCY;
+import static io.mlog.benchmarks.comparison.Row.Section.MIXED;
+import static io.mlog.benchmarks.comparison.Row.Section.ON_REQUEST;
+import static io.mlog.benchmarks.comparison.Row.Section.OPERATIONS;
+import static io.mlog.benchmarks.comparison.Row.Section.THROUGHPUT;
+
+import io.mlog.benchmarks.Figure;
+import io.mlog.benchmarks.Records;
+import io.mlog.benchmarks.brokers.Candidate.Kind;
+import io.mlog.benchmarks.brokers.Cluster;
+import io.mlog.benchmarks.brokers.Extras;
+import io.mlog.benchmarks.failover.Failover;
+import io.mlog.benchmarks.failover.LargeChanges;
+import io.mlog.benchmarks.loads.Consume;
+import io.mlog.benchmarks.loads.IdlePartitions;
+import io.mlog.benchmarks.loads.MixedLoad;
+import io.mlog.benchmarks.loads.Neighbour;
+import io.mlog.benchmarks.loads.Produce;
+import io.mlog.benchmarks.loads.ShareWorkers;
+import io.mlog.benchmarks.loads.Starts;
+import io.mlog.benchmarks.loads.WaitingReaders;
+import io.mlog.benchmarks.tiering.RemotePartitions;
+import io.mlog.benchmarks.tiering.RemoteReads;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** All rows of the comparison, grouped by the brokers that they share. */
+final class Rows {
+    private static final Set<Kind> ALL = Set.of(Kind.values());
+    private static final Set<Kind> DEFAULTS = Set.of(Kind.KAFKA, Kind.MLOG);
+    private static final Set<Kind> MLOG = Set.of(Kind.MLOG);
+
+    private static final Produce LARGE = new Produce(Records.LARGE.scaled(0.05));
+    private static final Produce SINGLE = new Produce(Records.SINGLE.scaled(0.01));
+    private static final Produce STEADY = new Produce(Records.STEADY.scaled(0.26));
+    private static final Produce SMALL =
+            new Produce(
+                    new Records(
+                            "small", 1, 200_000, 100, 0, "acks=1 batch.size=16384 linger.ms=5"));
+    private static final Produce SINGLE_ALL =
+            new Produce(
+                    new Records("single", 1, 1_000, 100, 0, "acks=all batch.size=0 linger.ms=0"));
+    private static final Produce PARTITIONS =
+            new Produce(new Records("partitions", 1_000, 300_000, 200, 0, "acks=all"));
+    private static final Produce TEN =
+            new Produce(new Records("transactions", 1, 10, 100, 0, "acks=all"));
+    private static final Consume CONSUME =
+            new Consume(new Records("consume", 1, 300_000, 1024, 0, "batch.size=65536"));
+    private static final Neighbour NEIGHBOUR =
+            new Neighbour(new Records("neighbour", 6, 40_000, 1024, 2_000, "acks=all linger.ms=0"));
+
+    private Rows() {}
+
+    /**
+     * @param launcher {@code bin/mlog}, which runs the clients of the mixed loads
+     */
+    static List<Setup> setups(Path launcher) {
+        return List.of(
+                oneBroker(launcher),
+                threeBrokers(launcher),
+                new Setup(
+                        1,
+                        RemoteReads::settings,
+                        List.of(
+                                new Row(
+                                        "remote",
+                                        THROUGHPUT,
+                                        DEFAULTS,
+                                        "Consuming 1 KB records from a remote store",
+                                        RemoteReads::measure))),
+                alone(
+                        1,
+                        "idle-partitions",
+                        "Consuming one active partition: alone, and with 4,000 idle ones",
+                        new IdlePartitions(4_000)::measure),
+                remotePartitions(),
+                alone(3, "frozen", "A frozen leader", trial -> Failover.frozen(trial, false)),
+                alone(
+                        3,
+                        "frozen-controller",
+                        "A frozen leader that is the controller",
+                        trial -> Failover.frozen(trial, true)),
+                alone(
+                        3,
+                        "large-changes",
+                        "Three brokers: 5,000 new partitions",
+                        new LargeChanges(5_000)::measure),
+                alone(3, "forming", "Forming a cluster of 3, and of 12", Starts::largerCluster),
+                new Setup(
+                        1,
+                        new Row(
+                                "neighbour",
+                                ON_REQUEST,
+                                ALL,
+                                "2,000 records/s while another program writes 2 GiB",
+                                NEIGHBOUR::measure)));
+    }
+
+    /** The rows with many partitions come last, because their topics would burden the others. */
+    private static Setup oneBroker(Path launcher) {
+        return new Setup(
+                1,
+                new Row("start", OPERATIONS, DEFAULTS, "A new, idle broker", Starts::oneBroker),
+                new Row(
+                        "lone",
+                        LATENCY,
+                        ALL,
+                        "One record of 50 B at a time",
+                        new WaitingReaders("lone", 0)::measure),
+                new Row(
+                        "single",
+                        THROUGHPUT,
+                        DEFAULTS,
+                        "Unbatched 100 B records, `acks=1`",
+                        SINGLE::measure),
+                new Row(
+                        "small",
+                        THROUGHPUT,
+                        DEFAULTS,
+                        "100 B records in 16 KB batches, `acks=1`",
+                        SMALL::measure),
+                new Row("large", THROUGHPUT, ALL, "1 KB records in 64 KB batches", LARGE::measure),
+                new Row("steady", LATENCY, ALL, "2,000 records/s of 1 KB", STEADY::measure),
+                new Row(
+                        "memory",
+                        OPERATIONS,
+                        DEFAULTS,
+                        "After producing to single partitions",
+                        trial -> Map.of(Figure.MEMORY, (double) trial.cluster().rssMiB())),
+                mixed("mixed-1", "1 partition", new MixedLoad(launcher, 1, 2_000, 1_000)),
+                mixed("mixed-16", "16 partitions", new MixedLoad(launcher, 16, 5_000, 1_000)),
+                new Row(
+                        "consume",
+                        THROUGHPUT,
+                        DEFAULTS,
+                        "Consuming 1 KB records",
+                        CONSUME::measure),
+                new Row(
+                        "readers",
+                        LATENCY,
+                        ALL,
+                        "One record of 50 B at a time, 500 readers",
+                        new WaitingReaders("readers", 500)::measure),
+                new Row(
+                        "transactions",
+                        LATENCY,
+                        ALL,
+                        "Transactions of 10 records",
+                        TEN::inTransactions),
+                new Row(
+                        "shares-1",
+                        THROUGHPUT,
+                        DEFAULTS,
+                        "A share group with 1 worker",
+                        new ShareWorkers(1)::measure),
+                new Row(
+                        "shares-16",
+                        THROUGHPUT,
+                        DEFAULTS,
+                        "A share group with 16 workers",
+                        new ShareWorkers(16)::measure),
+                mixed("mixed-100", "100 partitions", new MixedLoad(launcher, 100, 5_000, 1_000)),
+                mixed("mixed-1000", "1,000 partitions", new MixedLoad(launcher, 1_000, 5_000, 200)),
+                new Row(
+                        "partitions",
+                        THROUGHPUT,
+                        DEFAULTS,
+                        "200 B records to 1,000 partitions",
+                        PARTITIONS::measure));
+    }
+
+    private static Setup threeBrokers(Path launcher) {
+        return new Setup(
+                3,
+                mixed(
+                        "mixed-3",
+                        "Three brokers: 16 partitions",
+                        new MixedLoad(launcher, 16, 1_000, 1_000)),
+                new Row(
+                        "transactions-3",
+                        LATENCY,
+                        ALL,
+                        "Three brokers: transactions of 10 records",
+                        TEN::inTransactions),
+                new Row(
+                        "large-3",
+                        THROUGHPUT,
+                        ALL,
+                        "Three brokers: 1 KB records in 64 KB batches",
+                        LARGE::measure),
+                new Row(
+                        "single-3",
+                        ON_REQUEST,
+                        ALL,
+                        "Three brokers: unbatched 100 B records",
+                        SINGLE_ALL::measure),
+                new Row(
+                        "steady-3",
+                        ON_REQUEST,
+                        ALL,
+                        "Three brokers: 2,000 records/s of 1 KB",
+                        STEADY::measure),
+                new Row(
+                        "failover",
+                        OPERATIONS,
+                        DEFAULTS,
+                        "Three brokers: `kill -9` of a leader",
+                        Failover::killed));
+    }
+
+    private static Setup remotePartitions() {
+        Row.Workload reads =
+                trial -> {
+                    Cluster broker = trial.cluster();
+                    RemotePartitions.readCpuSeconds(broker, "warm-up", trial.scaled(200));
+                    return Figure.cpuGrowth(
+                            RemotePartitions.readCpuSeconds(broker, "few", trial.scaled(200)),
+                            RemotePartitions.readCpuSeconds(broker, "many", trial.scaled(2_000)));
+                };
+        return new Setup(
+                1,
+                (store, _) ->
+                        new Extras(
+                                RemotePartitions.brokerFlags(store),
+                                List.of(),
+                                Map.of("MLOG_HEAP", "256m")),
+                List.of(
+                        new Row(
+                                "remote-partitions",
+                                ALONE,
+                                MLOG,
+                                "Remote reads of 200 partitions, and of 2,000",
+                                reads)));
+    }
+
+    private static Row mixed(String name, String where, MixedLoad load) {
+        String title =
+                String.format(
+                        Locale.ROOT,
+                        "%s, %,d records/s of %,d B",
+                        where,
+                        load.perSecond(),
+                        load.bytes());
+        return new Row(name, MIXED, ALL, title, load::measure);
+    }
+
+    private static Setup alone(int brokers, String name, String title, Row.Workload workload) {
+        return new Setup(brokers, new Row(name, ALONE, MLOG, title, workload));
+    }
+}

@@ -1,0 +1,69 @@
+package io.mlog.benchmarks.loads;
+
+import io.mlog.benchmarks.Figure;
+import io.mlog.benchmarks.InTurnProducer;
+import io.mlog.benchmarks.Records;
+import io.mlog.benchmarks.Trial;
+import io.mlog.benchmarks.brokers.Cluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.common.TopicPartition;
+
+/** Kafka's consumer reads one partition from its start, again and again, without a group. */
+public record Consume(Records records) {
+    private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
+
+    public Map<Figure, Double> measure(Trial trial) throws Exception {
+        int count = trial.scaled(records.count());
+        fill(trial.cluster(), records, count);
+        Trial.Pass read =
+                () -> {
+                    read(trial.cluster(), new TopicPartition(records.topic(), 0), count);
+                    return count;
+                };
+        trial.warmUp(read);
+        return trial.measure(read);
+    }
+
+    /**
+     * Creates the topic and sends only full batches, so that all brokers store the same batches.
+     */
+    static void fill(Cluster cluster, Records records, int count)
+            throws IOException, InterruptedException {
+        cluster.createTopic(records.topic(), records.partitions());
+        try (var producer = cluster.producer(records.settings() + " linger.ms=10000")) {
+            new InTurnProducer(count, 0)
+                    .write(producer, records.topic(), records.partitions(), records.value());
+        }
+        cluster.flushDisk();
+    }
+
+    /**
+     * Reads the first records with a new consumer that has default settings; returns the seconds.
+     */
+    public static double read(Cluster cluster, TopicPartition partition, int count)
+            throws IOException {
+        var consumer = cluster.consumer();
+        try {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            consumer.partitionsFor(partition.topic()); // connects before the clock runs
+            long beganNanos = System.nanoTime();
+            for (long next = 0; next < count; ) {
+                int polled = consumer.poll(STALL_LIMIT).count();
+                next += polled;
+                if (polled == 0 || consumer.position(partition) != next) {
+                    throw new IOException(
+                            "the consumer stalled or skipped records before offset " + next);
+                }
+            }
+            return Trial.secondsSince(beganNanos);
+        } finally {
+            // A normal close would wait for the fetch that is pending at the end of the log.
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+    }
+}
