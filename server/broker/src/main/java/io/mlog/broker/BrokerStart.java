@@ -109,6 +109,7 @@ final class BrokerStart {
     private static final long OPEN_AGAIN_MS = 1000;
 
     private static final int FSYNC_THREADS = 4;
+    private static final int CREATION_THREADS = 16;
     private static final int SCAN_THREADS = 2;
     private static final int MAX_WAITING_SCANS = 1000;
 
@@ -403,7 +404,9 @@ final class BrokerStart {
         MetadataTopics topics =
                 new MetadataTopics(
                         log,
-                        index -> recovered.thenCompose(reconciler -> reconciler.actedOn(index)),
+                        (index, withLogs) ->
+                                recovered.thenCompose(
+                                        reconciler -> reconciler.actedOn(index, withLogs)),
                         hosted,
                         () -> defaults(live.now().topics()),
                         new TieringRules(() -> live.now().settings(), topicDefaults),
@@ -531,6 +534,12 @@ final class BrokerStart {
                 new DiskPartitionStore.Tuning(producers, settings::topicDefaults),
                 context,
                 recovery,
+                closing.begun(
+                        workers.bounded(
+                                "mlog-create-",
+                                CREATION_THREADS,
+                                Integer.MAX_VALUE,
+                                OnFailure.STOP_BROKER)),
                 new RecoveryProgress(given.readiness()));
     }
 

@@ -22,6 +22,14 @@ public interface TopicService {
     CompletableFuture<Long> actedOn(long index, long timeoutMs);
 
     /**
+     * As {@link #actedOn}, but does not wait for the logs of a large topic to be created or
+     * deleted.
+     */
+    default CompletableFuture<Long> leadersApplied(long index, long timeoutMs) {
+        return actedOn(index, timeoutMs);
+    }
+
+    /**
      * The present metadata of the cluster, for callers that miss something in the metadata that
      * this broker has applied: completes once this broker has acted on everything that was
      * committed before the call, or after a bounded time with the metadata that it has. Never

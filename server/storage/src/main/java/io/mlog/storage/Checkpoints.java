@@ -197,6 +197,10 @@ public final class Checkpoints {
         removed.remove(name);
     }
 
+    int logCount() {
+        return logs.size();
+    }
+
     List<PartitionLog> logs() {
         return List.copyOf(logs.values());
     }
@@ -206,9 +210,13 @@ public final class Checkpoints {
      * not open stay as they were read.
      */
     synchronized void writeCleanerOffsets() throws IOException {
+        writeCleanerOffsets(logs);
+    }
+
+    private void writeCleanerOffsets(Map<PartitionName, PartitionLog> visited) throws IOException {
         Map<PartitionName, CleanerOffset> next = new LinkedHashMap<>(cleaned);
         next.keySet().removeAll(removed);
-        logs.forEach((name, log) -> {
+        visited.forEach((name, log) -> {
             if (log.cleaned().equals(CleanerOffset.NOTHING)) {
                 next.remove(name);
             } else {
@@ -230,21 +238,50 @@ public final class Checkpoints {
      * that no log that is cut counts as compacted further than it goes.
      */
     synchronized void writeRecoveryPoints() throws IOException {
-        writeCleanerOffsets();
-        Map<PartitionName, RecoveryPoint> next = new LinkedHashMap<>(points);
-        next.keySet().removeAll(removed);
-        logs.forEach((name, log) -> log.recoveryPoint().ifPresent(point -> next.put(name, point)));
-        if (!next.equals(points)) {
+        writeRecoveryPoints(logs);
+    }
+
+    private void writeRecoveryPoints(Map<PartitionName, PartitionLog> visited) throws IOException {
+        writeCleanerOffsets(visited);
+        Map<PartitionName, RecoveryPoint> moved = new LinkedHashMap<>();
+        visited.forEach((name, log) -> {
+            RecoveryPoint saved = removed.contains(name) ? null : points.get(name);
+            RecoveryPoint point = log.recoveryPoint().orElse(saved);
+            if (saved != null && saved.equals(point)) {
+                log.checkpointed(saved);
+            } else if (point != null) {
+                moved.put(name, point);
+            }
+        });
+        if (!moved.isEmpty() || removed.stream().anyMatch(points::containsKey)) {
+            Map<PartitionName, RecoveryPoint> next = new LinkedHashMap<>(points);
+            next.keySet().removeAll(removed);
+            next.putAll(moved);
             savePoints(next);
             points = next;
         }
         removed.clear();
-        logs.forEach((name, log) -> {
-            RecoveryPoint saved = next.get(name);
-            if (saved != null) {
-                log.checkpointed(saved);
+        moved.forEach((name, point) -> {
+            PartitionLog log = visited.get(name);
+            if (log != null) {
+                log.checkpointed(point);
             }
         });
+    }
+
+    /** Writes the points and high watermarks of these logs, as far as they are still open. */
+    synchronized void writeOnly(Map<PartitionLog, Long> present) throws IOException {
+        Map<PartitionName, PartitionLog> visited = new LinkedHashMap<>();
+        Map<PartitionName, Long> moved = new LinkedHashMap<>();
+        present.forEach((log, highWatermark) -> {
+            PartitionName name = name(log);
+            if (log.equals(logs.get(name))) {
+                visited.put(name, log);
+                moved.put(name, Math.min(highWatermark, log.logEndOffset()));
+            }
+        });
+        writeRecoveryPoints(visited);
+        changeHighWatermarks(moved);
     }
 
     /**
@@ -277,7 +314,9 @@ public final class Checkpoints {
                 next.put(name, Math.min(highWatermark, log.logEndOffset()));
             }
         });
-        saveHighWatermarks(next);
+        if (!next.equals(highWatermarks)) {
+            saveHighWatermarks(next);
+        }
     }
 
     /**
@@ -286,19 +325,22 @@ public final class Checkpoints {
      */
     synchronized void lowerHighWatermark(PartitionName name, long offset) throws IOException {
         if (highWatermarks.getOrDefault(name, 0L) > offset) {
+            changeHighWatermarks(Map.of(name, offset));
+        }
+    }
+
+    private void changeHighWatermarks(Map<PartitionName, Long> changed) throws IOException {
+        if (!highWatermarks.entrySet().containsAll(changed.entrySet())) {
             Map<PartitionName, Long> next = new LinkedHashMap<>(highWatermarks);
-            next.put(name, offset);
+            next.putAll(changed);
             saveHighWatermarks(next);
         }
     }
 
     private void saveHighWatermarks(Map<PartitionName, Long> next) throws IOException {
-        if (!next.equals(highWatermarks)) {
-            ByteBuffer body = HighWatermarksFile.encode(next);
-            CheckedFile.replace(
-                    store, root.resolve(HIGH_WATERMARKS), FileKind.HIGH_WATERMARKS, body);
-            highWatermarks = next;
-        }
+        ByteBuffer body = HighWatermarksFile.encode(next);
+        CheckedFile.replace(store, root.resolve(HIGH_WATERMARKS), FileKind.HIGH_WATERMARKS, body);
+        highWatermarks = next;
     }
 
     private static PartitionName name(PartitionLog log) {

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +59,7 @@ public final class DataDirectory implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean unsound = new AtomicBoolean();
     private final AtomicBoolean largeSegments = new AtomicBoolean();
-    private final LongAdder changes = new LongAdder();
+    private final MovedLogs changes = new MovedLogs();
     private DirectoryMetadata.Identity identity;
 
     /** Of the root when it was opened, until they are read ahead; guarded by this. */
@@ -305,15 +304,18 @@ public final class DataDirectory implements AutoCloseable {
                 offset -> checkpoints.lowerHighWatermark(partition.name(), offset),
                 unsound,
                 largeSegments,
-                changes,
+                changes.reporter(partition.topicPartition()),
                 synced);
     }
 
-    /**
-     * Rises after the start or end of any log has moved: only then it pays to look for that log.
-     */
-    public long changes() {
-        return changes.sum();
+    /** The logs whose start or end has moved, or that were deleted. */
+    public MovedLogs changes() {
+        return changes;
+    }
+
+    /** Number of open logs. */
+    public int logCount() {
+        return checkpoints.logCount();
     }
 
     /** Whether a log was offline or damaged since the start: only then it pays to look for one. */
@@ -342,39 +344,21 @@ public final class DataDirectory implements AutoCloseable {
     public PartitionLog createLog(
             TopicPartition partition, TopicId topicId, LogConfig config, ProducerState producers)
             throws IOException {
-        Path place = directories.newPlace(partition);
-        boolean isNew = !store.exists(place);
-        try {
-            return DescriptorWait.call(() -> {
-                // An earlier replica of the same partition may have left entries and checkpoints.
-                PartitionName name = new PartitionName(partition, topicId);
-                journal.discard(name);
-                checkpoints.discard(name);
-                synced.withdraw();
-                LogContext context = context(directories.create(place, partition, topicId));
-                PartitionLog created = opener.create(context, config, producers);
-                synced.finished();
-                return created;
-            });
-        } catch (IOException e) {
-            removeHalfMade(isNew ? place : place.resolve(PartitionDirectories.METADATA), e);
-            throw e;
-        }
+        NewLog wanted = new NewLog(new PartitionName(partition, topicId), config, producers);
+        createLogs(List.of(wanted), Runnable::run);
+        return wanted.log();
     }
 
-    /** So that it can be created again, once there is space for example. */
-    private void removeHalfMade(Path made, IOException why) {
-        try {
-            store.deleteTree(made);
-        } catch (IOException e) {
-            why.addSuppressed(e);
-        }
+    /** Creates empty logs durably, in parallel on {@code threads}, and waits for all results. */
+    public void createLogs(List<NewLog> wanted, Executor threads) {
+        new LogCreator(directories, checkpoints, journal, synced, opener, this::context)
+                .create(wanted, threads);
     }
 
     /** Renames a log's directory out of the way, durably, and deletes it as readers let it go. */
     public void deleteLog(PartitionLog log) throws IOException {
         checkpoints.remove(log);
-        changes.increment();
+        changes.reporter(log.topicPartition()).run();
         log.retire();
         Path renamed = DescriptorWait.call(() -> directories.markDeleted(log.directory()));
         log.deleted();
@@ -384,11 +368,8 @@ public final class DataDirectory implements AutoCloseable {
         reapDeleted();
     }
 
-    /** Gives back the disk space of deleted segments and logs that no reader holds any more. */
+    /** Gives back the disk space of deleted logs that no reader holds any more. */
     public void reapDeleted() throws IOException {
-        for (PartitionLog log : checkpoints.logs()) {
-            log.reapDeleted();
-        }
         List<DeletedLog> closed = new ArrayList<>();
         synchronized (deleted) {
             deleted.removeIf(log -> log.log().allClosed() && closed.add(log));
@@ -437,6 +418,13 @@ public final class DataDirectory implements AutoCloseable {
         }
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
+        synced.renew();
+    }
+
+    /** As {@link #writeCheckpoints}, but visits only these logs. The others keep their entries. */
+    public void writeCheckpointsOf(Map<PartitionLog, Long> highWatermarks) throws IOException {
+        highWatermarks.keySet().forEach(PartitionLog::persistIndexes);
+        checkpoints.writeOnly(highWatermarks);
         synced.renew();
     }
 

@@ -123,11 +123,16 @@ final class LogOpener {
                 why instanceof NoSpaceException);
     }
 
-    /** Makes an empty log in a new directory, durably. */
-    PartitionLog create(LogContext context, LogConfig config, ProducerState producers)
-            throws IOException {
+    /**
+     * Opens a log whose files {@link LogCreator} has written. Records that it takes over are
+     * fsynced.
+     */
+    PartitionLog openNew(LogContext context, NewLog log) throws IOException {
         return log(
-                config, producers, new LogRecovery(context, config, null, false, 0).run(), false);
+                log.config,
+                log.producers,
+                new LogRecovery(context, log.config, null, false, 0).run(),
+                !log.takesOver);
     }
 
     private PartitionLog log(

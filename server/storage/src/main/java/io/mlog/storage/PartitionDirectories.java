@@ -8,6 +8,8 @@ import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -191,6 +193,7 @@ public final class PartitionDirectories {
         PartitionName name = new PartitionName(partition, id);
         try {
             writeName(directory, name);
+            store.syncDirectory(directory);
             LOGGER.warn("{}; rebuilt with topic id {} from the checkpoints", finding, id);
         } catch (IOException e) {
             LOGGER.warn("{}; the file cannot be rebuilt: {}", finding, FileFailure.reason(e));
@@ -201,7 +204,7 @@ public final class PartitionDirectories {
     private void writeName(Path directory, PartitionName name) throws IOException {
         ByteBuffer body = ByteBuffer.allocate(name.sizeBytes());
         name.put(body);
-        CheckedFile.replace(
+        CheckedFile.replaceBeforeDirectorySync(
                 store, directory.resolve(METADATA), FileKind.PARTITION_METADATA, body.flip());
     }
 
@@ -244,28 +247,51 @@ public final class PartitionDirectories {
         }
     }
 
-    /** Where a new partition will be; refuses when it is there. */
-    Path newPlace(TopicPartition partition) throws IOException {
-        Path directory = root.resolve(partition.toString());
+    Path place(PartitionName name) {
+        return root.resolve(name.topicPartition().toString());
+    }
+
+    /** Throws if a partition has this name; returns whether another file or directory has it. */
+    boolean checkVacant(PartitionName name) throws IOException {
+        Path directory = place(name);
         if (isPartition(directory)) {
             throw new IOException(
                     directory + " already exists: it must be opened or moved aside, not created");
         }
-        return directory;
+        return store.exists(directory);
     }
 
-    /** Makes the directory of a new partition, durably. */
-    FoundPartition create(Path directory, TopicPartition partition, TopicId topicId)
-            throws IOException {
+    /** Makes the directory of a new partition, which is durable after {@link #syncRoot}. */
+    void create(PartitionName name) throws IOException {
+        Path directory = place(name);
         if (store.exists(directory) && !store.isDirectory(directory)) {
             // A file system repair can turn a directory that was being created into a file.
             Path aside = renameTo(directory, UNKNOWN + ".", "");
             LOGGER.warn("{} is not a directory, so it was renamed to {}", directory, aside);
         }
         store.createDirectories(directory);
-        writeName(directory, new PartitionName(partition, topicId));
+    }
+
+    /** Durably writes the files of a new partition. One fsync of the directory serves both. */
+    void fill(PartitionName name, boolean withSegment) throws IOException {
+        Path directory = place(name);
+        writeName(directory, name);
+        if (withSegment) {
+            try (StoreFile segment =
+                    store.open(new SegmentFiles(directory, 0).log(), FileStore.Open.CREATE)) {
+                segment.force();
+            }
+        }
+        store.syncDirectory(directory);
+    }
+
+    void syncRoot() throws IOException {
         store.syncDirectory(root);
-        return new FoundPartition(partition, topicId, directory);
+    }
+
+    /** A directory that existed before may contain records, so it loses only its new name file. */
+    void undoCreation(PartitionName name, boolean existed) throws IOException {
+        store.deleteTree(existed ? place(name).resolve(METADATA) : place(name));
     }
 
     /** Renames a directory so that it is neither used nor lost. */

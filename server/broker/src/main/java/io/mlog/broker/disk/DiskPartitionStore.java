@@ -1,6 +1,7 @@
 package io.mlog.broker.disk;
 
 import io.mlog.broker.topics.PartitionStore;
+import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -18,8 +19,10 @@ import io.mlog.partitions.ReplayedProducers;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.LogToOpen;
+import io.mlog.storage.NewLog;
 import io.mlog.storage.OpenProgress;
 import io.mlog.storage.OpenedLog;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.recovery.RecoveryReport;
 import io.mlog.storage.segment.LogConfig;
@@ -45,6 +48,7 @@ public final class DiskPartitionStore implements PartitionStore {
     private final Tuning tuning;
     private final PartitionContext context;
     private final Executor recovery;
+    private final Executor creation;
     private final OpenProgress progress;
     private final Map<TopicPartition, Recovered> recovered = new HashMap<>();
     private final Map<TopicPartition, FailedLog> failed = new HashMap<>();
@@ -59,11 +63,22 @@ public final class DiskPartitionStore implements PartitionStore {
 
     private record Recovered(PartitionLog log, ProducerStates producers, RecoveryReport report) {}
 
+    /** A store that recovers and creates logs on the same executor. */
+    public DiskPartitionStore(
+            DataDirectory directory,
+            Tuning tuning,
+            PartitionContext context,
+            Executor threads,
+            OpenProgress progress) {
+        this(directory, tuning, context, threads, threads, progress);
+    }
+
     /**
      * Opens nothing yet.
      *
      * @param context shared services of the partitions
      * @param recovery runs the opening of logs, in parallel if possible
+     * @param creation runs the fsyncs of new logs, in parallel if possible
      * @param progress called for each opened log
      */
     public DiskPartitionStore(
@@ -71,11 +86,13 @@ public final class DiskPartitionStore implements PartitionStore {
             Tuning tuning,
             PartitionContext context,
             Executor recovery,
+            Executor creation,
             OpenProgress progress) {
         this.directory = directory;
         this.tuning = tuning;
         this.context = context;
         this.recovery = recovery;
+        this.creation = creation;
         this.progress = progress;
     }
 
@@ -226,21 +243,54 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     @Override
-    public Partition open(TopicImage topic, int index, TopicSettings settings) throws IOException {
-        TopicPartition name = new TopicPartition(topic.name(), index);
-        tryAgain(name, topic, settings);
+    public List<Opened> open(List<ImageDelta.Replica> replicas) {
+        Map<TopicId, TopicSettings> settings = new HashMap<>();
+        List<NewLog> missing = new ArrayList<>();
+        List<Opened> opened = new ArrayList<>();
+        for (ImageDelta.Replica each : replicas) {
+            TopicImage topic = each.topic();
+            opened.add(
+                    open(
+                            each.name(),
+                            topic,
+                            settings.computeIfAbsent(topic.id(), _ -> settings(topic)),
+                            missing));
+        }
+        directory.createLogs(missing, creation);
+        return opened;
+    }
+
+    /**
+     * Adds a log that does not exist to {@code missing}; the result is valid after its creation.
+     */
+    private Opened open(
+            TopicPartition name, TopicImage topic, TopicSettings settings, List<NewLog> missing) {
+        try {
+            tryAgain(name, topic, settings);
+        } catch (IOException failure) {
+            return () -> {
+                throw failure;
+            };
+        }
         Recovered found = recovered.remove(name);
         if (found != null) {
-            return partition(name, topic.id(), settings, found.log, found.producers);
+            return () -> partition(name, topic.id(), settings, found.log, found.producers);
         }
         ProducerStates producers = tuning.producers.open(name);
-        PartitionLog created =
-                directory.createLog(
-                        name,
-                        topic.id(),
+        NewLog created =
+                new NewLog(
+                        new PartitionName(name, topic.id()),
                         logConfig(settings),
                         new ReplayedProducers(producers, context.clock()));
-        return partition(name, topic.id(), settings, created, producers);
+        missing.add(created);
+        return () -> {
+            try {
+                return partition(name, topic.id(), settings, created.log(), producers);
+            } catch (IOException failure) {
+                producers.account().close();
+                throw failure;
+            }
+        };
     }
 
     /** Opens a log that could not be opened at the start; one of an earlier topic is put aside. */

@@ -13,11 +13,13 @@ import io.mlog.services.FindingReport;
 import io.mlog.storage.DataDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,12 @@ public final class LogMaintenance implements Feature {
     /** Bytes of closed segments whose checksums are checked each second. */
     private static final int SCRUB_BYTES = 4 << 20;
 
+    /**
+     * An index can change although no offset moves, so some checkpoints visit all logs. With more
+     * logs these are rarer, which keeps their average cost constant.
+     */
+    private static final int LOGS_PER_PARTIAL_CHECKPOINT = 100;
+
     private final DataDirectory directory;
     private final DiskWatch disk;
     private final HostedPartitions hosted;
@@ -46,7 +54,7 @@ public final class LogMaintenance implements Feature {
     private final RestingLogs resting;
     private final SetAsideData setAside;
     private final LossNotes losses;
-    private final CheckpointedMarks marks = new CheckpointedMarks();
+    private int partialCheckpoints;
     private Iterator<Partition> scrubbed = List.<Partition>of().iterator();
     private boolean diskFull;
     private boolean closed; // guarded by this
@@ -67,7 +75,7 @@ public final class LogMaintenance implements Feature {
                 .every(
                         storage.flushIntervalMs(),
                         new UnpromisedFlushes(
-                                hosted, new RestingLogs(directory, hosted), broker.flusher()));
+                                new RestingLogs(directory, hosted), broker.flusher()));
         long now = System.nanoTime();
         this.looks = new Recurring(LOOK_MS, now);
         this.retention = new Recurring(storage.retentionCheckIntervalMs(), now);
@@ -129,6 +137,12 @@ public final class LogMaintenance implements Feature {
                 concerned.add(partition.name());
             }
         }
+        try {
+            directory.reapDeleted();
+        } catch (IOException failure) {
+            LOG.error(
+                    "the records of a deleted partition cannot be removed: {}", failure.toString());
+        }
         if (segments > 0) {
             LOG.info(
                     "retention deleted {} from {}: {}",
@@ -163,25 +177,38 @@ public final class LogMaintenance implements Feature {
     }
 
     private void checkpoint() {
-        // On a full disk the marks stay: what has moved is written once there is space.
-        if (diskFull || !resting.mayHaveMoved() || !marks.haveMoved(hosted.all())) {
+        RestingLogs.Moved moved = resting.moved();
+        if (diskFull) {
+            resting.forget(); // What has moved is written once there is space.
             return;
         }
-        Map<TopicPartition, Long> highWatermarks = new HashMap<>();
-        for (Partition partition : hosted.all()) {
-            highWatermarks.put(partition.name(), partition.highWatermark());
+        if (!moved.any()) {
+            return;
         }
         try {
-            directory.writeCheckpoints(highWatermarks);
+            if (moved.all()
+                    || ++partialCheckpoints > hosted.all().size() / LOGS_PER_PARTIAL_CHECKPOINT) {
+                partialCheckpoints = 0;
+                directory.writeCheckpoints(highWatermarks(hosted.all(), Partition::name));
+            } else {
+                directory.writeCheckpointsOf(highWatermarks(moved.partitions(), Partition::log));
+            }
         } catch (IOException | MlogException failure) {
             resting.forget();
-            marks.forget();
+
             LOG.error(
                     "checkpoints of {} cannot be written: {}",
                     directory.root(),
                     failure.getMessage());
             disk.suspect(failure);
         }
+    }
+
+    private static <K> Map<K, Long> highWatermarks(
+            Collection<Partition> partitions, Function<Partition, K> key) {
+        Map<K, Long> highWatermarks = new HashMap<>();
+        partitions.forEach(each -> highWatermarks.put(key.apply(each), each.highWatermark()));
+        return highWatermarks;
     }
 
     private void scrub() {

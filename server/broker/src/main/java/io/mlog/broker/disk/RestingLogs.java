@@ -1,35 +1,61 @@
 package io.mlog.broker.disk;
 
+import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.storage.DataDirectory;
+import io.mlog.storage.MovedLogs;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
- * Spares one periodic task its look at every log while the broker is idle. Once all logs are
- * flushed and committed to their ends, none of their offsets moves before a log is written, cut,
- * added or removed, and that is counted. One thread.
+ * Spares one periodic task its visits to idle logs. Once a log is flushed and committed to its end,
+ * none of its offsets moves before it is written or truncated, which {@link MovedLogs} reports. One
+ * thread.
  */
 final class RestingLogs {
-    private static final long NOT_AT_REST = -1;
+    private static final long UNKNOWN = -1;
 
-    private final DataDirectory directory;
+    private final MovedLogs.Watch watch;
     private final HostedPartitions hosted;
-    private long changesAtRest = NOT_AT_REST;
+    private List<Partition> unsettled = List.of();
+    private long hostedChanges = UNKNOWN;
+
+    /**
+     * The partitions to visit.
+     *
+     * @param all whether these are all partitions, because some may have come or gone
+     */
+    record Moved(List<Partition> partitions, boolean all) {
+        boolean any() {
+            return all || !partitions.isEmpty();
+        }
+    }
 
     RestingLogs(DataDirectory directory, HostedPartitions hosted) {
-        this.directory = directory;
+        this.watch = directory.changes().watch();
         this.hosted = hosted;
     }
 
-    /** False when every offset of every log is as the caller found it after the last call. */
-    boolean mayHaveMoved() {
-        // Read first: what changes during the look is left for the next call.
-        long changes = directory.changes() + hosted.changes();
-        if (changes == changesAtRest) {
-            return false;
+    /** The offsets of all other partitions are as the caller found them after an earlier call. */
+    Moved moved() {
+        // Read first: what changes during the visit is left for the next call.
+        long changes = hosted.changes();
+        boolean all = changes != hostedChanges;
+        hostedChanges = changes;
+        Set<Partition> moved = new HashSet<>(unsettled);
+        for (TopicPartition name : watch.take()) {
+            Partition partition = hosted.find(name);
+            if (partition == null) {
+                all = true;
+            } else {
+                moved.add(partition);
+            }
         }
-        changesAtRest = hosted.all().stream().allMatch(RestingLogs::rests) ? changes : NOT_AT_REST;
-        return true;
+        List<Partition> partitions = List.copyOf(all ? hosted.all() : moved);
+        unsettled = partitions.stream().filter(each -> !rests(each)).toList();
+        return new Moved(partitions, all);
     }
 
     private static boolean rests(Partition partition) {
@@ -37,8 +63,8 @@ final class RestingLogs {
         return partition.log().flushedOffset() == end && partition.highWatermark() == end;
     }
 
-    /** Makes the next call report a change. */
+    /** Makes the next call return all partitions. */
     void forget() {
-        changesAtRest = NOT_AT_REST;
+        hostedChanges = UNKNOWN;
     }
 }

@@ -1,7 +1,6 @@
 package io.mlog.broker.disk;
 
 import io.mlog.core.replication.HighWatermark.Durability;
-import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.flush.Flusher;
 
@@ -10,14 +9,10 @@ import io.mlog.partitions.flush.Flusher;
  * Has its own timer, since a slow disk may delay the maintenance thread. One thread; does not
  * block.
  */
-record UnpromisedFlushes(HostedPartitions hosted, RestingLogs resting, Flusher flusher)
-        implements Runnable {
+record UnpromisedFlushes(RestingLogs resting, Flusher flusher) implements Runnable {
     @Override
     public void run() {
-        if (!resting.mayHaveMoved()) {
-            return;
-        }
-        for (Partition partition : hosted.all()) {
+        for (Partition partition : resting.moved().partitions()) {
             if (partition.settings().topic().flush() == Durability.OS
                     && partition.log().flushedOffset() < partition.log().logEndOffset()) {
                 flusher.schedule(partition.maintenance());

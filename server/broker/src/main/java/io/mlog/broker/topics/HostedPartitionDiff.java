@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +33,24 @@ import org.slf4j.LoggerFactory;
 final class HostedPartitionDiff {
     private static final Logger LOG = LoggerFactory.getLogger(HostedPartitionDiff.class);
 
+    private static final Comparator<TopicImage> LARGE_TOPICS_LAST =
+            Comparator.comparingInt(
+                            (TopicImage topic) -> topic.partitions().size() / LogBacklog.STEP_LOGS)
+                    .thenComparing(TopicImage::name);
+
     private final int brokerId;
     private final HostedPartitions hosted;
     private final PartitionStore store;
     private final PartitionViewFactory views;
     private final LogReports reports;
+
+    private final LogBacklog backlog = new LogBacklog();
+
+    /** The partitions of the backlog that are not hosted any more, but still have a log. */
+    private final Map<TopicPartition, Partition> toDelete = new LinkedHashMap<>();
+
+    /** The partitions of the backlog that {@link #acted} assigns to this broker. */
+    private final Set<TopicPartition> toOpen = new HashSet<>();
 
     private MetadataImage acted = MetadataImage.EMPTY;
 
@@ -58,30 +73,71 @@ final class HostedPartitionDiff {
     /**
      * Acts on {@code image}, which is not older than the last. Partitions that stay get their roles
      * first: their producers must not wait while other logs are deleted or created on the disk.
+     * Only the first step of that work is done here, and the rest by {@link #proceed}.
      */
     void act(MetadataImage image) {
         ImageDelta delta = ImageDelta.between(acted, image, brokerId);
         InSyncNews.tell(acted, delta, brokerId);
-        List<Partition> removed = new ArrayList<>();
+        List<TopicPartition> work = new ArrayList<>();
         for (ImageDelta.Gone gone : delta.gone()) {
             hosted.forget(gone.name());
+            toOpen.remove(gone.name());
             Partition present = hosted.find(gone.name());
             if (present != null && present.topicId().equals(gone.topicId())) {
                 hosted.remove(present);
-                removed.add(present);
+                toDelete.put(gone.name(), present);
+                work.add(gone.name());
             }
         }
         Map<String, String> present = store.topicDefaults();
         boolean configured = !present.equals(defaults);
         Map<TopicImage, BitSet> changed =
                 changed(delta, image, configured || !delta.brokers().isEmpty());
-        Map<TopicImage, BitSet> absent = new LinkedHashMap<>();
-        changed.forEach((topic, partitions) ->
-                absent.put(topic, change(image, topic, partitions, configured)));
-        removed.forEach(this::delete);
-        absent.forEach((topic, partitions) -> open(image, topic, partitions));
+        changed.forEach(
+                (topic, partitions) -> work.addAll(change(image, topic, partitions, configured)));
+        long before = acted.appliedIndex();
         defaults = present;
         acted = image;
+        carryOut(backlog.begin(before, image.appliedIndex(), work));
+    }
+
+    LogBacklog backlog() {
+        return backlog;
+    }
+
+    /** Does the next step of the backlog. */
+    void proceed() {
+        carryOut(backlog.next());
+    }
+
+    /**
+     * Ends the backlog for a stop. The next start creates the missing logs, but it would keep those
+     * of a deleted topic as unknown directories.
+     */
+    void finishDeletions() {
+        toDelete.values().forEach(this::delete);
+        toDelete.clear();
+        toOpen.clear();
+        backlog.clear();
+    }
+
+    /** Goes by the latest image, and deletes an old log before a new log takes its name. */
+    private void carryOut(List<TopicPartition> step) {
+        List<ImageDelta.Replica> wanted = new ArrayList<>();
+        for (TopicPartition name : step) {
+            Partition old = toDelete.remove(name);
+            if (old != null) {
+                delete(old);
+            }
+            if (toOpen.remove(name)) {
+                TopicImage topic = acted.topic(name.topic()).orElseThrow();
+                wanted.add(new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
+            }
+        }
+        List<PartitionStore.Opened> opened = store.open(wanted);
+        for (int i = 0; i < wanted.size(); i++) {
+            host(wanted.get(i), opened.get(i));
+        }
     }
 
     /** Tries again to open replicas that could not be opened. */
@@ -93,7 +149,7 @@ final class HostedPartitionDiff {
 
     /** Indexes of the partitions to check, in an order that is the same on every broker. */
     private Map<TopicImage, BitSet> changed(ImageDelta delta, MetadataImage image, boolean all) {
-        Map<TopicImage, BitSet> changed = new TreeMap<>(Comparator.comparing(TopicImage::name));
+        Map<TopicImage, BitSet> changed = new TreeMap<>(LARGE_TOPICS_LAST);
         for (ImageDelta.Replica replica : delta.changed()) {
             add(changed, replica.topic(), replica.partition().partition());
         }
@@ -118,19 +174,22 @@ final class HostedPartitionDiff {
      * Changes those of these partitions that are hosted.
      *
      * @param otherDefaults whether this broker's values for what the topic does not set are others
-     * @return the partitions that are not hosted yet
+     * @return the partitions that are neither hosted nor in the backlog yet
      */
-    private BitSet change(
+    private List<TopicPartition> change(
             MetadataImage image, TopicImage topic, BitSet partitions, boolean otherDefaults) {
         TopicSettings settings = store.settings(topic);
         TopicImage before = acted.topic(topic.id()).orElse(null);
         boolean configured =
                 otherDefaults || before == null || !before.configs().equals(topic.configs());
-        BitSet absent = new BitSet();
+        List<TopicPartition> absent = new ArrayList<>();
         for (int index : partitions.stream().toArray()) {
-            Partition present = hosted.find(new TopicPartition(topic.name(), index));
+            TopicPartition name = new TopicPartition(topic.name(), index);
+            Partition present = hosted.find(name);
             if (present == null) {
-                absent.set(index);
+                if (toOpen.add(name)) {
+                    absent.add(name);
+                }
                 continue;
             }
             if (configured) {
@@ -142,18 +201,6 @@ final class HostedPartitionDiff {
         return absent;
     }
 
-    private void open(MetadataImage image, TopicImage topic, BitSet partitions) {
-        if (partitions.isEmpty()) {
-            return;
-        }
-        TopicSettings settings = store.settings(topic);
-        for (int index : partitions.stream().toArray()) {
-            PartitionView view = views.of(image, topic, topic.partitions().get(index));
-            open(topic, new TopicPartition(topic.name(), index), settings, view);
-            report(image, topic, index);
-        }
-    }
-
     private void report(MetadataImage image, TopicImage topic, int index) {
         TopicPartition name = new TopicPartition(topic.name(), index);
         // Reported as unusable, an intact log would lose the election to a shorter one.
@@ -162,10 +209,12 @@ final class HostedPartitionDiff {
         }
     }
 
-    private void open(
-            TopicImage topic, TopicPartition name, TopicSettings settings, PartitionView view) {
+    private void host(ImageDelta.Replica replica, PartitionStore.Opened result) {
+        TopicImage topic = replica.topic();
+        TopicPartition name = replica.name();
+        PartitionView view = views.of(acted, topic, replica.partition());
         try {
-            Partition opened = store.open(topic, name.partition(), settings);
+            Partition opened = result.take();
             if (hosted.add(opened)) {
                 LOG.info("the log of {} was opened after a retry", name);
             }
@@ -176,6 +225,7 @@ final class HostedPartitionDiff {
                 LOG.error("the log of {} cannot be opened (will retry): {}", name, reason);
             }
         }
+        report(acted, topic, name.partition());
     }
 
     private void delete(Partition partition) {

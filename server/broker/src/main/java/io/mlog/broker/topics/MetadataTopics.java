@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -35,17 +35,26 @@ import java.util.function.Supplier;
  * previews}, since that may take as long as the change itself. Holds no state; any thread.
  */
 public final class MetadataTopics implements TopicService {
+    /** Together with the wait for other brokers, less than the clients' default timeout of 30 s. */
+    private static final int OWN_WAIT_MS = 20_000;
+
     private static final int OTHERS_WAIT_MS = 5000;
     private static final int CATCH_UP_MS = 2000;
 
     private final MetadataLog log;
-    private final LongFunction<CompletableFuture<MetadataImage>> reconciled;
+    private final Reconciled reconciled;
     private final HostedPartitions hosted;
     private final Supplier<Defaults> defaults;
     private final TieringRules tiering;
     private final Supplier<TopicId> newTopicIds;
     private final Executor previews;
     private final Others others;
+
+    /** See {@link Reconciler#actedOn(long, boolean)}. */
+    @FunctionalInterface
+    public interface Reconciled {
+        CompletableFuture<MetadataImage> actedOn(long index, boolean withLogs);
+    }
 
     /** The other brokers. */
     @FunctionalInterface
@@ -76,14 +85,13 @@ public final class MetadataTopics implements TopicService {
     /**
      * Submits to {@code log}.
      *
-     * @param reconciled see {@link Reconciler#actedOn}
      * @param newTopicIds gives random ids
      * @param previews runs validations; bounded, rejecting when full
      * @param others the other brokers, which must have a new partition, too, before it is announced
      */
     public MetadataTopics(
             MetadataLog log,
-            LongFunction<CompletableFuture<MetadataImage>> reconciled,
+            Reconciled reconciled,
             HostedPartitions hosted,
             Supplier<Defaults> defaults,
             TieringRules tiering,
@@ -107,8 +115,17 @@ public final class MetadataTopics implements TopicService {
 
     @Override
     public CompletableFuture<Long> actedOn(long index, long timeoutMs) {
+        return actedOn(index, true, timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<Long> leadersApplied(long index, long timeoutMs) {
+        return actedOn(index, false, timeoutMs);
+    }
+
+    private CompletableFuture<Long> actedOn(long index, boolean withLogs, long timeoutMs) {
         return reconciled
-                .apply(index)
+                .actedOn(index, withLogs)
                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .handle((image, failure) -> {
                     if (image == null) {
@@ -124,7 +141,7 @@ public final class MetadataTopics implements TopicService {
     @Override
     public CompletableFuture<MetadataImage> caughtUp() {
         return log.barrier()
-                .thenCompose(reconciled::apply)
+                .thenCompose(index -> reconciled.actedOn(index, false))
                 .orTimeout(CATCH_UP_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> log.image());
     }
@@ -180,7 +197,7 @@ public final class MetadataTopics implements TopicService {
         if (cause instanceof MlogException refusal
                 && refusal.code() == ErrorCode.TOPIC_ALREADY_EXISTS) {
             return reconciled
-                    .apply(log.appliedIndex())
+                    .actedOn(log.appliedIndex(), true)
                     .thenApply(image -> image.topic(topic).orElseThrow(() -> refusal));
         }
         return CompletableFuture.failedFuture(cause);
@@ -283,21 +300,25 @@ public final class MetadataTopics implements TopicService {
                 .thenApply(MetadataTopics::done)
                 .thenCompose(done ->
                         reconciled
-                                .apply(done.index())
+                                .actedOn(done.index(), true)
                                 .thenApply(image -> hostedHere(topicOf(done), image))
+                                .orTimeout(OWN_WAIT_MS, TimeUnit.MILLISECONDS)
                                 .exceptionally(failure -> decidedAnyhow(done, failure))
                                 .thenCompose(topic -> knownElsewhere(command, done, topic)));
     }
 
     /**
-     * A broker that stops before it has acted on a change still reports that the change was made.
+     * A committed change is reported as made, even if this broker stops before it has acted on the
+     * change, or is still creating or deleting logs. Clients retry until a partition is ready.
      */
     private static TopicImage decidedAnyhow(CommandResult.Done done, Throwable failure) {
-        if (MlogException.causeOf(failure) instanceof MlogException refusal
-                && refusal.code() == ErrorCode.NOT_READY) {
+        Throwable cause = MlogException.causeOf(failure);
+        if (cause instanceof TimeoutException
+                || (cause instanceof MlogException refusal
+                        && refusal.code() == ErrorCode.NOT_READY)) {
             return topicOf(done);
         }
-        throw new CompletionException(MlogException.causeOf(failure));
+        throw new CompletionException(cause);
     }
 
     /** New partitions are announced when every live broker has them. */

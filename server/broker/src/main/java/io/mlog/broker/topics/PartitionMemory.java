@@ -20,6 +20,11 @@ public final class PartitionMemory {
     /** Compaction and the release of idle indexes move no offset, so idle logs are counted too. */
     private static final int MOST_SKIPPED = 20;
 
+    /**
+     * A count visits every log, so it waits for enough changes. A change adds at most one segment.
+     */
+    private static final int VISITS_PER_CHANGE = 16;
+
     private final int self;
     private final Supplier<MetadataImage> metadata;
     private final DataDirectory directory;
@@ -27,8 +32,8 @@ public final class PartitionMemory {
     private final FromImage<MetadataFootprint> footprint = new FromImage<>(MetadataFootprint::of);
     private volatile long segmentBytes;
     private long reportedBytes;
-    private long countedChanges = -1;
-    private int skipped;
+    private long countedChanges;
+    private int skipped = MOST_SKIPPED;
     private boolean exceeded;
 
     /** Reports nothing before the first {@link #measure}. */
@@ -58,8 +63,9 @@ public final class PartitionMemory {
     /** Updates the budget. */
     public void measure() {
         MetadataImage image = metadata.get();
-        long changes = directory.changes();
-        if (changes != countedChanges || ++skipped > MOST_SKIPPED) {
+        long changes = directory.changes().count();
+        if (changes - countedChanges > directory.logCount() / VISITS_PER_CHANGE
+                || ++skipped > MOST_SKIPPED) {
             countedChanges = changes;
             skipped = 0;
             segmentBytes = directory.segmentHeapBytes();

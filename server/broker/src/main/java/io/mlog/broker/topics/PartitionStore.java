@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
@@ -23,14 +24,19 @@ public interface PartitionStore {
      */
     TopicSettings settings(TopicImage topic);
 
-    /**
-     * The partition on this disk, created empty when it does not exist. It has no role yet.
-     *
-     * @param index of the partition within the topic
-     * @throws IOException when the disk fails; the reconciler reports it and tries again with the
-     *     next image
-     */
-    Partition open(TopicImage topic, int index, TopicSettings settings) throws IOException;
+    /** The result of opening one partition, which must be taken exactly once. */
+    @FunctionalInterface
+    interface Opened {
+        /**
+         * Returns the partition, which has no role yet.
+         *
+         * @throws IOException when the disk has failed; the reconciler reports it and tries again
+         */
+        Partition take() throws IOException;
+    }
+
+    /** Opens the replicas, and creates those that do not exist. Results are in the same order. */
+    List<Opened> open(List<ImageDelta.Replica> replicas);
 
     /** Whether the partition has a log here that cannot be opened until the disk has space. */
     default boolean awaitsSpace(TopicPartition name) {

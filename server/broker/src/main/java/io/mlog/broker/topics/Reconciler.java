@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests that changed the metadata wait here ({@link #actedOn}) until this broker has acted on
  * their change, so that the next request never finds a topic announced but missing.
+ *
+ * <p>Logs are created and deleted in short steps ({@link LogBacklog}). A newer image is applied
+ * between two steps, so a large change does not delay leader changes.
  */
 public final class Reconciler implements AutoCloseable {
     private static final long NOTHING_ACTED = -1;
@@ -40,15 +43,15 @@ public final class Reconciler implements AutoCloseable {
     private boolean opensAgain; // guarded by this
     private long actedIndex = NOTHING_ACTED; // owned by the serial executor
 
-    private record Waiting(long index, CompletableFuture<MetadataImage> done) {}
+    private record Waiting(long index, boolean withLogs, CompletableFuture<MetadataImage> done) {}
 
     /**
      * Waits for the first image.
      *
      * @param self this boot of the broker
      * @param reports called after each image, to report the logs of leaderless partitions
-     * @param acted called with each image after the broker has acted on it, on the reconciler's
-     *     thread
+     * @param acted called with each image after the broker has acted on it, and again after each
+     *     later step that creates its logs, on the reconciler's thread
      * @param executor serial executor, whose thread may block on the disk
      * @param fatal called with an internal error; the broker then stops
      */
@@ -90,14 +93,25 @@ public final class Reconciler implements AutoCloseable {
         wake();
     }
 
-    /** Completes, with the image, once this broker has acted on the command at {@code index}. */
+    /**
+     * Completes, with the image, once this broker has acted on the command at {@code index}. The
+     * logs of an earlier large change may still be missing.
+     */
     public CompletableFuture<MetadataImage> actedOn(long index) {
+        return actedOn(index, true);
+    }
+
+    /**
+     * The same; without {@code withLogs}, the command's own logs may be missing too if they are
+     * many.
+     */
+    public CompletableFuture<MetadataImage> actedOn(long index, boolean withLogs) {
         CompletableFuture<MetadataImage> done = new CompletableFuture<>();
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(stopping(index));
             }
-            waiting.add(new Waiting(index, done));
+            waiting.add(new Waiting(index, withLogs, done));
         }
         wake();
         return done;
@@ -124,11 +138,20 @@ public final class Reconciler implements AutoCloseable {
     private void turn() {
         try {
             for (MetadataImage next = next(); next != null; next = next()) {
-                act(next);
+                if (isClosed()) {
+                    changes.finishDeletions();
+                } else {
+                    act(next);
+                    proceed(next);
+                }
             }
         } catch (RuntimeException | Error bug) {
             fatal.accept(bug);
         }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     /** The next image to act on, or with which to complete waiting requests; null ends the turn. */
@@ -136,8 +159,7 @@ public final class Reconciler implements AutoCloseable {
         MetadataImage image = newest;
         boolean due =
                 image != null && (opensAgain || image.appliedIndex() > actedIndex || isDue(image));
-        if (!closed && due) {
-            opensAgain = false;
+        if ((!closed && due) || !changes.backlog().isEmpty()) {
             return image;
         }
         busy = false;
@@ -145,28 +167,55 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private void act(MetadataImage image) {
-        if (actedIndex == NOTHING_ACTED) {
+        boolean retries = takeOpensAgain();
+        boolean starting = actedIndex == NOTHING_ACTED;
+        if (starting) {
             recover(image);
         }
         if (image.appliedIndex() > actedIndex) {
             changes.act(image);
+            // The recovered logs belong to this image, so all are hosted before the next one.
+            while (starting && !changes.backlog().isEmpty()) {
+                changes.proceed();
+            }
             acted.accept(image);
         } else {
             changes.followDefaults(image);
-            changes.openAgain();
+            if (retries) {
+                changes.openAgain();
+            }
         }
         actedIndex = image.appliedIndex();
         complete(image);
     }
 
+    private synchronized boolean takeOpensAgain() {
+        boolean wanted = opensAgain;
+        opensAgain = false;
+        return wanted;
+    }
+
+    private void proceed(MetadataImage image) {
+        if (!changes.backlog().isEmpty()) {
+            changes.proceed();
+            acted.accept(image);
+            complete(image);
+        }
+    }
+
     private boolean isDue(MetadataImage image) {
-        return waiting.stream().anyMatch(each -> each.index <= image.appliedIndex());
+        return waiting.stream().anyMatch(each -> isDue(each, image));
+    }
+
+    private boolean isDue(Waiting request, MetadataImage image) {
+        return request.index <= image.appliedIndex()
+                && !(request.withLogs && changes.backlog().hasWorkOf(request.index));
     }
 
     private void complete(MetadataImage image) {
         List<Waiting> due;
         synchronized (this) {
-            due = waiting.stream().filter(each -> each.index <= image.appliedIndex()).toList();
+            due = waiting.stream().filter(each -> isDue(each, image)).toList();
             waiting.removeAll(due);
         }
         due.forEach(each -> each.done.complete(image));
@@ -188,8 +237,8 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /**
-     * Ends the work after the present image; to wait for that, close the executor and wait for its
-     * end. Waiting requests are refused.
+     * Ends the work after the present step and the pending deletions; to wait for that, close the
+     * executor and wait for its end. Waiting requests are refused.
      */
     @Override
     public void close() {

@@ -30,10 +30,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,6 +57,10 @@ abstract class OneOfThreeBrokers {
     final List<MetadataImage> images = new ArrayList<>();
     final InMemoryMetadataLog metadata = new InMemoryMetadataLog(images::add);
     final List<IsrProposal> proposed = new ArrayList<>();
+
+    /** Each runs once, after the reconciler's next step. */
+    final Queue<Runnable> betweenSteps = new ArrayDeque<>();
+
     MemoryFileStore disk = new MemoryFileStore(time::millis);
     DataDirectory directory;
     Map<String, String> topicDefaults = Map.of();
@@ -111,7 +118,10 @@ abstract class OneOfThreeBrokers {
                                 Runnable::run,
                                 (done, total, log) -> {}),
                         new LogReports(new IsrMember(1, boot), metadata, time),
-                        acted::add,
+                        image -> {
+                            acted.add(image);
+                            Optional.ofNullable(betweenSteps.poll()).ifPresent(Runnable::run);
+                        },
                         Runnable::run,
                         bug -> {
                             throw new AssertionError(bug);

@@ -7,6 +7,7 @@ import io.mlog.partitions.Partition;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.storage.segment.LogConfig;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,8 @@ class RestingLogsTest extends OneOfThreeBrokers {
     }
 
     private static void assertOneLook(RestingLogs logs) {
-        assertThat(logs.mayHaveMoved()).isTrue();
-        assertThat(logs.mayHaveMoved()).isFalse();
+        assertThat(logs.moved().any()).isTrue();
+        assertThat(logs.moved().any()).isFalse();
     }
 
     @Test
@@ -42,8 +43,8 @@ class RestingLogsTest extends OneOfThreeBrokers {
         RestingLogs logs = resting();
         append(0);
         hosted(ORDERS).log().flush();
-        assertThat(logs.mayHaveMoved()).isTrue();
-        assertThat(logs.mayHaveMoved()).isTrue();
+        assertThat(logs.moved().any()).isTrue();
+        assertThat(logs.moved().any()).isTrue();
 
         hosted(ORDERS).maintenance().flush();
         assertOneLook(logs);
@@ -53,7 +54,7 @@ class RestingLogsTest extends OneOfThreeBrokers {
     void aCommittedLogIsGivenToTheFlusherUntilItIsFlushed() {
         topicDefaults = Map.of("flush", "os");
         List<FlushTarget> scheduled = new ArrayList<>();
-        Runnable flushes = new UnpromisedFlushes(hosted, resting(), scheduled::add);
+        Runnable flushes = new UnpromisedFlushes(resting(), scheduled::add);
         append(0);
         Partition orders = hosted(ORDERS);
         orders.update(orders.settings(), LogConfig.DEFAULT); // The leader sees the record.
@@ -65,6 +66,21 @@ class RestingLogsTest extends OneOfThreeBrokers {
         flushes.run();
 
         assertThat(scheduled).hasSize(2);
+    }
+
+    @Test
+    void eachTaskVisitsOnlyTheLogThatHasMoved() {
+        create("idle", new TopicId(1, 2), Collections.nCopies(50, List.of(1)));
+        RestingLogs logs = resting();
+        RestingLogs ofOtherTask = new RestingLogs(directory, hosted);
+        assertOneLook(ofOtherTask);
+
+        for (int i = 0; i < 3; i++) {
+            appendAndCommit();
+            assertThat(logs.moved().partitions()).containsExactly(hosted(ORDERS));
+        }
+
+        assertThat(ofOtherTask.moved().partitions()).containsExactly(hosted(ORDERS));
     }
 
     @Test
@@ -84,7 +100,7 @@ class RestingLogsTest extends OneOfThreeBrokers {
         assertOneLook(logs);
 
         hosted(ORDERS).log().truncateTo(0);
-        assertThat(logs.mayHaveMoved()).isTrue();
+        assertThat(logs.moved().any()).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
@@ -21,12 +22,14 @@ import io.mlog.partitions.Partition;
 import io.mlog.services.NewTopic;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +109,19 @@ class MetadataTopicsTest {
     }
 
     @Test
+    void aTopicWhoseLogsTakeTooLongIsReportedAsCreated() {
+        takeIntoService(1);
+        MetadataTopics topics =
+                topics(
+                        Runnable::run,
+                        (_, _) -> CompletableFuture.failedFuture(new TimeoutException()));
+
+        TopicImage created = topics.create(NewTopic.withDefaults("orders"), false).join();
+
+        assertThat(log.image().topic("orders")).contains(created);
+    }
+
+    @Test
     void aTopicThatOthersCanLeadIsAnnouncedThoughThisDiskIsFull() {
         takeIntoService(1);
         takeIntoService(2);
@@ -161,9 +177,13 @@ class MetadataTopicsTest {
     }
 
     private MetadataTopics topics(Executor executor) {
+        return topics(executor, reconciler::actedOn);
+    }
+
+    private MetadataTopics topics(Executor executor, MetadataTopics.Reconciled reconciled) {
         return new MetadataTopics(
                 log,
-                reconciler::actedOn,
+                reconciled,
                 hosted,
                 () -> new MetadataTopics.Defaults(true, 1),
                 new TieringRules(BrokerConfig.ofFlags()::settings, Map::of),
@@ -196,9 +216,12 @@ class MetadataTopicsTest {
         }
 
         @Override
-        public Partition open(TopicImage topic, int index, TopicSettings settings)
-                throws IOException {
-            throw new IOException("no space left for " + topic.name());
+        public List<Opened> open(List<ImageDelta.Replica> replicas) {
+            return Collections.nCopies(
+                    replicas.size(),
+                    () -> {
+                        throw new IOException("no space left");
+                    });
         }
 
         @Override

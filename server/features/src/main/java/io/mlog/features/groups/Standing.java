@@ -71,7 +71,7 @@ final class Standing {
         long begunMs = timer.nowMs();
         CompletableFuture<Boolean> known =
                 barrier.get()
-                        .thenCompose(index -> topics.actedOn(index, WAIT_MS))
+                        .thenCompose(index -> topics.leadersApplied(index, WAIT_MS))
                         .thenCompose(index -> local.told())
                         .handle((told, failure) -> failure == null);
         Timer.Cancellable end = timer.after(WAIT_MS, () -> known.complete(false));

@@ -69,6 +69,12 @@ public final class CheckedFile {
         }
     }
 
+    /** As {@link #replace}, for a caller that fsyncs the directory itself. */
+    public static void replaceBeforeDirectorySync(
+            FileStore store, Path path, FileKind kind, ByteBuffer body) throws IOException {
+        write(store, path, kind, body, true);
+    }
+
     /** Replaces the file without waiting for the disk: after a crash it may be damaged. */
     public static void replaceLazily(FileStore store, Path path, FileKind kind, ByteBuffer body)
             throws IOException {

@@ -109,6 +109,6 @@ final class LogState {
 
     /** To be called after start or end have changed, or no checkpoint may follow. */
     void moved() {
-        context.changes().increment();
+        context.moved().run();
     }
 }

@@ -8,7 +8,6 @@ import io.mlog.storage.file.SyncedMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The directory of a log and the services shared by all logs of the data directory.
@@ -17,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
  * @param disk the disk space that the log may use
  * @param unsound true for good once any log of the directory was offline or damaged
  * @param largeSegments true while logs must ignore segment limits below the defaults
- * @param changes rises after the start or end of any log of the directory has moved
+ * @param moved to be run after the start or end of the log has moved
  * @param synced must be withdrawn while files are changed in other ways than by appending
  */
 public record LogContext(
@@ -31,7 +30,7 @@ public record LogContext(
         HighWatermarkLimiter highWatermark,
         AtomicBoolean unsound,
         AtomicBoolean largeSegments,
-        LongAdder changes,
+        Runnable moved,
         SyncedMark synced) {
     /** Writes the present recovery points of all logs, durably. */
     @FunctionalInterface

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Creates a topic; it accepts records when the command ends. */
+/** Creates a topic; it accepts records when the command ends, unless its logs take over 20 s. */
 @Command(
         name = "create",
         description = "Create a topic.",

@@ -1,0 +1,53 @@
+package io.mlog.broker.topics;
+
+import io.mlog.model.TopicPartition;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The partitions whose logs the reconciler still has to create or delete, divided into short steps.
+ * The metadata changes take turns, so a small change does not wait for a large one. Owned by the
+ * reconciler's thread.
+ */
+final class LogBacklog {
+    /** Most logs in one step. A leader change waits for at most one step. */
+    static final int STEP_LOGS = 64;
+
+    /** The remaining work for the commands after {@code afterIndex}, up to {@code lastIndex}. */
+    private record Change(long afterIndex, long lastIndex, List<TopicPartition> names, int done) {}
+
+    private final Deque<Change> changes = new ArrayDeque<>();
+
+    /** Adds the work for these commands, and returns its first step. */
+    List<TopicPartition> begin(long afterIndex, long lastIndex, List<TopicPartition> names) {
+        return step(new Change(afterIndex, lastIndex, names, 0));
+    }
+
+    /** Takes the next step; the backlog must not be empty. */
+    List<TopicPartition> next() {
+        return step(changes.remove());
+    }
+
+    private List<TopicPartition> step(Change change) {
+        int end = Math.min(change.names.size(), change.done + STEP_LOGS);
+        if (end < change.names.size()) {
+            changes.add(new Change(change.afterIndex, change.lastIndex, change.names, end));
+        }
+        return change.names.subList(change.done, end);
+    }
+
+    boolean isEmpty() {
+        return changes.isEmpty();
+    }
+
+    /** Whether work remains that the command at {@code index} may have caused. */
+    boolean hasWorkOf(long index) {
+        return changes.stream()
+                .anyMatch(each -> each.afterIndex < index && index <= each.lastIndex);
+    }
+
+    void clear() {
+        changes.clear();
+    }
+}

@@ -1,0 +1,100 @@
+package io.mlog.storage;
+
+import io.mlog.storage.file.DescriptorWait;
+import io.mlog.storage.file.SyncedMark;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.segment.LogContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Creates logs durably, many at a time. A log costs three fsyncs: its segment, its {@code
+ * partition.metadata} and its directory. The logs run these in parallel, so that the file system
+ * can combine them, and share one fsync of the data directory. Any thread that may block.
+ */
+record LogCreator(
+        PartitionDirectories directories,
+        Checkpoints checkpoints,
+        Journal journal,
+        SyncedMark synced,
+        LogOpener opener,
+        Function<FoundPartition, LogContext> contexts) {
+    /** Fewer logs are not worth starting threads. */
+    private static final int MIN_PARALLEL = 16;
+
+    private interface Step {
+        void run(NewLog log) throws IOException;
+    }
+
+    /** Gives each log its result. A log that fails does not affect the others. */
+    void create(List<NewLog> logs, Executor threads) {
+        logs.forEach(this::begin);
+        InParallel.map(
+                logs,
+                log -> attempt(log, this::writeFiles),
+                logs.size() < MIN_PARALLEL ? Runnable::run : threads);
+        List<NewLog> written = logs.stream().filter(log -> log.failure == null).toList();
+        try {
+            if (!written.isEmpty()) {
+                DescriptorWait.run(directories::syncRoot);
+            }
+            written.forEach(log -> attempt(log, this::open));
+        } catch (IOException e) {
+            written.forEach(log -> undo(log, e));
+        }
+    }
+
+    private void begin(NewLog log) {
+        try {
+            log.takesOver = directories.checkVacant(log.name);
+            attempt(log, this::makeDirectory);
+        } catch (IOException occupied) {
+            log.failure = occupied;
+        }
+    }
+
+    private void makeDirectory(NewLog log) throws IOException {
+        // An earlier replica of the same partition may have left entries and checkpoints.
+        journal.discard(log.name);
+        checkpoints.discard(log.name);
+        synced.withdraw();
+        directories.create(log.name);
+    }
+
+    private void writeFiles(NewLog log) throws IOException {
+        directories.fill(log.name, !log.takesOver);
+    }
+
+    private void open(NewLog log) throws IOException {
+        FoundPartition partition =
+                new FoundPartition(
+                        log.name.topicPartition(), log.name.topicId(), directories.place(log.name));
+        log.created = opener.openNew(contexts.apply(partition), log);
+        synced.finished();
+    }
+
+    private NewLog attempt(NewLog log, Step step) {
+        try {
+            if (log.failure == null) {
+                DescriptorWait.run(() -> step.run(log));
+            }
+        } catch (IOException e) {
+            undo(log, e);
+        }
+        return log;
+    }
+
+    /**
+     * Removes what was made, so that the log can be created again, for example once there is space.
+     */
+    private void undo(NewLog log, IOException why) {
+        log.failure = why;
+        try {
+            directories.undoCreation(log.name, log.takesOver);
+        } catch (IOException e) {
+            why.addSuppressed(e);
+        }
+    }
+}

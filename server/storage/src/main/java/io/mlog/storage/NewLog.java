@@ -1,0 +1,36 @@
+package io.mlog.storage;
+
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.log.ProducerState;
+import io.mlog.storage.segment.LogConfig;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A log for {@link DataDirectory#createLogs} to create, and the result. One thread at a time. */
+public final class NewLog {
+    final PartitionName name;
+    final LogConfig config;
+    final ProducerState producers;
+
+    /** Whether the log takes over a directory that has lost its {@code partition.metadata}. */
+    boolean takesOver;
+
+    @Nullable PartitionLog created;
+    @Nullable IOException failure;
+
+    public NewLog(PartitionName name, LogConfig config, ProducerState producers) {
+        this.name = name;
+        this.config = config;
+        this.producers = producers;
+    }
+
+    /** Returns the durable log, or throws the failure of its creation. */
+    public PartitionLog log() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
+        return Objects.requireNonNull(created);
+    }
+}
