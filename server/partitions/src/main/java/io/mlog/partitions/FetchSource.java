@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.IdleFetch;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaIdentity;
@@ -16,6 +17,12 @@ interface FetchSource {
      * @return why the request cannot be served, or where the logs diverge; null when it is valid
      */
     @Nullable PartitionFetched acknowledge(ReplicaIdentity who, ReplicaFetchPartition ask);
+
+    /**
+     * A way to renew the fetch that was just acknowledged without visiting the partition; null
+     * unless the follower is in sync and has all records.
+     */
+    @Nullable IdleFetch idleFetch(ReplicaIdentity who);
 
     /**
      * Reads for a follower, up to the log end; does not change the follower's known position.

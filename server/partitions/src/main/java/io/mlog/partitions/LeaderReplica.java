@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FollowerStatus;
+import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.core.replication.LeaderState;
@@ -445,6 +446,14 @@ final class LeaderReplica implements Role {
             decided();
         }
         return agreement;
+    }
+
+    /** See {@link FetchSource#idleFetch}. */
+    @Nullable IdleFetch idleFetch(ReplicaIdentity who) {
+        return leadership.idleFetch(
+                new IsrMember(who.brokerId(), who.bootEpoch()),
+                replica.log().logEndOffset(),
+                replica.nowMs());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.IdleFetch;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.PartitionFetched;
@@ -26,6 +27,9 @@ final class PendingReplicaFetch implements AdvanceListener {
 
     private long toldHighWatermark;
     private boolean ready;
+
+    /** Null from the moment when the partition has something new. */
+    private @Nullable IdleFetch idle;
 
     /**
      * A fetch that the partition does not know yet.
@@ -60,6 +64,16 @@ final class PendingReplicaFetch implements AdvanceListener {
         }
         PartitionFetched refusal = hosted.acknowledge(follower, ask);
         known = refusal == null ? null : Found.of(id(), refusal);
+    }
+
+    /** Makes the next renewals cheap if the fetch, which was just acknowledged, only waits. */
+    void tryToIdle(ReplicaIdentity follower) {
+        idle = partition == null || known != null || ready ? null : partition.idleFetch(follower);
+    }
+
+    /** Renews an idle fetch; false if the fetch must be acknowledged instead. */
+    boolean renewIdle(long nowMs) {
+        return idle != null && idle.renew(nowMs);
     }
 
     /** Whether the answer is known without reading. */
@@ -142,6 +156,7 @@ final class PendingReplicaFetch implements AdvanceListener {
     boolean becomesReady() {
         boolean first = !ready;
         ready = true;
+        idle = null;
         return first;
     }
 

@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.core.replication.EpochEnd;
 import io.mlog.core.replication.HighWatermark;
+import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.LogComparison;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -308,6 +309,16 @@ final class ReplicaReader implements FetchSource {
                                             replica.log().logStartOffset(),
                                             replica.log().logEndOffset()));
         };
+    }
+
+    @Override
+    public @Nullable IdleFetch idleFetch(ReplicaIdentity who) {
+        replica.lock();
+        try {
+            return replica.role() instanceof LeaderReplica leader ? leader.idleFetch(who) : null;
+        } finally {
+            replica.unlock();
+        }
     }
 
     /** Reads for a follower, at most {@code maxRecords} records; the first batch may have more. */

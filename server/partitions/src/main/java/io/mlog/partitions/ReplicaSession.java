@@ -173,8 +173,9 @@ final class ReplicaSession {
         }
         repeatedMs = nowMs;
         for (PendingReplicaFetch ask : List.copyOf(standing.values())) {
-            if (!ask.isKnown() || ask.isEarly()) {
+            if (!ask.renewIdle(nowMs) && (!ask.isKnown() || ask.isEarly())) {
                 acknowledge(ask);
+                ask.tryToIdle(follower);
             }
         }
     }

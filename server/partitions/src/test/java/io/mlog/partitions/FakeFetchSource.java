@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.IdleFetch;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
@@ -32,6 +33,7 @@ final class FakeFetchSource implements FetchSource {
     int reads;
     @Nullable OffsetAndEpoch divergence;
     @Nullable Runnable whileWatching;
+    @Nullable IdleFetch idle;
     private final int index;
     private final Map<AdvanceListener, Watch> watchers = new LinkedHashMap<>();
 
@@ -58,6 +60,11 @@ final class FakeFetchSource implements FetchSource {
         List<AdvanceListener> all = List.copyOf(watchers.keySet());
         watchers.clear();
         all.forEach(AdvanceListener::advanced);
+    }
+
+    @Override
+    public @Nullable IdleFetch idleFetch(ReplicaIdentity who) {
+        return idle;
     }
 
     int watchers() {

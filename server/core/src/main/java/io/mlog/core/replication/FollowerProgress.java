@@ -1,5 +1,7 @@
 package io.mlog.core.replication;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A leader's knowledge of one follower in its epoch. Owned by {@link LeaderState}.
  *
@@ -27,6 +29,11 @@ final class FollowerProgress {
 
     /** When the follower last made progress, or lacked nothing. */
     private long lastMovedMs;
+
+    private @Nullable IdleFetch idle;
+
+    /** The last renewal of {@link #idle} that was counted, by the wall clock. */
+    private long countedRenewalMs;
 
     FollowerProgress(int brokerId, long nowMs) {
         this.brokerId = brokerId;
@@ -77,6 +84,7 @@ final class FollowerProgress {
     void boot(long present, long nowMs) {
         if (present != bootEpoch) {
             bootEpoch = present;
+            idle = null;
             fetchOffset = UNSEEN;
             logStartOffset = 0;
             seenLogEnd = Long.MAX_VALUE;
@@ -107,6 +115,8 @@ final class FollowerProgress {
     }
 
     void fetched(long offset, long logEndOffset, long lagRecords, long nowMs) {
+        endIdle();
+        idle = null;
         if (offset > fetchOffset) {
             lastMovedMs = nowMs;
         }
@@ -116,6 +126,30 @@ final class FollowerProgress {
             lastCurrentMs = nowMs;
         }
         seenLogEnd = logEndOffset;
+    }
+
+    IdleFetch beginIdle(long wallMs) {
+        endIdle();
+        countedRenewalMs = wallMs;
+        idle = new IdleFetch(wallMs);
+        return idle;
+    }
+
+    /** Makes the session report its next renewal in full. */
+    void endIdle() {
+        if (idle != null) {
+            idle.end();
+        }
+    }
+
+    /** Counts a renewal since the last call, which was {@code elapsedMs} ago. */
+    void countRenewal(long wallMs, long elapsedMs, long nowMs) {
+        long renewedMs = idle == null ? countedRenewalMs : idle.renewedMs();
+        if (renewedMs != countedRenewalMs) {
+            countedRenewalMs = renewedMs;
+            lastHeardMs = nowMs - Math.clamp(wallMs - renewedMs, 0, elapsedMs);
+            lastCurrentMs = lastHeardMs;
+        }
     }
 
     /** Whether the follower is in sync and alive, as far as the metadata knows. */

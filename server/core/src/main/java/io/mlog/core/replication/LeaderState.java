@@ -114,7 +114,7 @@ public final class LeaderState {
      * @return whether it counts: only a replica's present, unfenced boot does
      */
     public boolean fetched(IsrMember who, long fetchOffset, long logEndOffset, long nowMs) {
-        long now = time.at(nowMs);
+        long now = passTime(nowMs);
         FollowerProgress follower = find(who.brokerId());
         if (follower == null || !follower.isLive(who.bootEpoch())) {
             return false;
@@ -128,6 +128,20 @@ public final class LeaderState {
             review(now);
         }
         return true;
+    }
+
+    /**
+     * A cheaper way to repeat the follower's last {@link #fetched}; null unless the follower is in
+     * sync and has all records.
+     */
+    public @Nullable IdleFetch idleFetch(IsrMember who, long logEndOffset, long nowMs) {
+        FollowerProgress follower = find(who.brokerId());
+        return follower != null
+                        && follower.isLive(who.bootEpoch())
+                        && follower.committed()
+                        && follower.hasReached(logEndOffset)
+                ? follower.beginIdle(nowMs)
+                : null;
     }
 
     /**
@@ -200,7 +214,7 @@ public final class LeaderState {
         if (newer.partitionEpoch() < view.partitionEpoch()) {
             return;
         }
-        long now = time.at(nowMs);
+        long now = passTime(nowMs);
         takeIn(newer, now, newer.partitionEpoch() > view.partitionEpoch());
         advance();
         review(now);
@@ -208,7 +222,7 @@ public final class LeaderState {
 
     /** Time has passed: demotes who lags, and repeats a proposal of which nothing was heard. */
     public void tick(long nowMs) {
-        long now = time.at(nowMs);
+        long now = passTime(nowMs);
         for (FollowerProgress each : followers) {
             each.looked(safeOffset, now);
         }
@@ -224,7 +238,7 @@ public final class LeaderState {
 
     /** What the followers were seen to have, in the order of the replicas. */
     public List<FollowerStatus> followers(long nowMs) {
-        long now = time.at(nowMs);
+        long now = passTime(nowMs);
         List<FollowerStatus> all = new ArrayList<>(followers.length);
         for (FollowerProgress each : followers) {
             all.add(
@@ -235,6 +249,16 @@ public final class LeaderState {
                             each.sinceCurrentMs(now)));
         }
         return all;
+    }
+
+    /** Returns the steady time, after counting the renewals of idle fetches. */
+    private long passTime(long nowMs) {
+        long before = time.latest();
+        long now = time.at(nowMs);
+        for (FollowerProgress each : followers) {
+            each.countRenewal(nowMs, now - before, now);
+        }
+        return now;
     }
 
     private void takeIn(PartitionView newer, long now, boolean newPartitionEpoch) {
@@ -249,6 +273,7 @@ public final class LeaderState {
         }
         followers = next;
         for (FollowerProgress each : followers) {
+            each.endIdle();
             Long boot = newer.liveBoots().get(each.brokerId());
             each.boot(boot == null ? FollowerProgress.NO_BOOT : boot, now);
             if (newPartitionEpoch) {

@@ -15,6 +15,11 @@ final class MonotonicClock {
         this.maxStepMs = maxStepMs;
     }
 
+    /** The last result of {@link #at}. */
+    long latest() {
+        return steadyMs;
+    }
+
     /** The steady time when the clock shows {@code nowMs}. */
     long at(long nowMs) {
         steadyMs += Math.clamp(nowMs - lastMs, 0, maxStepMs);
