@@ -29,7 +29,7 @@ public final class PartitionMemory {
     private final Supplier<MetadataImage> metadata;
     private final DataDirectory directory;
     private final MemoryBudget budget;
-    private final FromImage<MetadataFootprint> footprint = new FromImage<>(MetadataFootprint::of);
+    private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
     private volatile long segmentBytes;
     private long reportedBytes;
     private long countedChanges;
