@@ -14,6 +14,7 @@ import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.harness.PinnedProducer;
 import io.mlog.systemtests.harness.SteadyWriter;
+import io.mlog.systemtests.schemas.RegistryClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,6 +137,38 @@ class ClusterFaultsTest {
                     });
         }
         return refusals;
+    }
+
+    @Test
+    void aRegistryLeaderThatIsCutOffDeniesNothingThatItsSuccessorHasStored() throws Exception {
+        try (RegistryClient registry = new RegistryClient()) {
+            configure(registry, 1, "before");
+            cluster.view().awaitAllInSync(LIMIT, 1, "_schemas");
+            int old = leader(1, "_schemas");
+            int other = cluster.othersThan(old).getFirst();
+            configure(registry, other, "before");
+
+            cluster.network().isolate(old);
+            Await.until(LIMIT, "another leader", () -> leader(other, "_schemas") != old);
+            configure(registry, other, "after");
+
+            assertThat(registry.call(cluster.node(old), "GET", "/config/after", "").body())
+                    .contains("lost contact with the controller");
+            cluster.network().heal();
+            cluster.view().awaitAllInSync(LIMIT, other, "_schemas");
+            cluster.processes().awaitAllVote();
+        }
+    }
+
+    private static void configure(RegistryClient registry, int node, String subject) {
+        String config = "{\"compatibility\":\"NONE\"}";
+        Await.until(
+                LIMIT,
+                "the config of " + subject,
+                () ->
+                        registry.call(cluster.node(node), "PUT", "/config/" + subject, config)
+                                        .statusCode()
+                                == 200);
     }
 
     /** Raft, gossip and clients reach it, so that nobody takes it for dead. */

@@ -1,6 +1,7 @@
 package io.mlog.features.schemas;
 
 import io.mlog.config.SchemaSettings;
+import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
@@ -122,6 +123,9 @@ final class SchemasTopic implements RegistryLog {
                         : topics.caughtUp();
         return image.thenCompose(known -> {
             requireMetadata();
+            if (leads() && broker.quorum().silentMs() >= WatchTimes.DEFAULTS.pingMs()) {
+                throw lostContact(); // A successor may already have stored newer schemas.
+            }
             TopicImage topic = known.topic(topic()).orElse(null);
             if (topic == null) {
                 return CompletableFuture.completedFuture(Page.NO_TOPIC);
@@ -279,9 +283,13 @@ final class SchemasTopic implements RegistryLog {
      */
     private void requireMetadata() {
         if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
-            throw new MlogException(
-                    ErrorCode.NOT_LEADER, "this broker has lost contact with the controller");
+            throw lostContact();
         }
+    }
+
+    private static MlogException lostContact() {
+        return new MlogException(
+                ErrorCode.NOT_LEADER, "this broker has lost contact with the controller");
     }
 
     /** A page that does not advance has reached an open transaction. */

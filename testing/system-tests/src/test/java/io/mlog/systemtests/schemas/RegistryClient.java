@@ -13,13 +13,13 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /** Calls the schema registry over HTTP, as a serializer does. */
-final class RegistryClient implements AutoCloseable {
+public final class RegistryClient implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    HttpResponse<String> call(BrokerProcess broker, String method, String uri, String body)
+    public HttpResponse<String> call(BrokerProcess broker, String method, String uri, String body)
             throws IOException, InterruptedException {
         return http.send(
                 HttpRequest.newBuilder(URI.create("http://" + broker.address() + uri))
