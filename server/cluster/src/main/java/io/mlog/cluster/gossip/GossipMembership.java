@@ -32,6 +32,9 @@ public final class GossipMembership implements Membership {
     private static final long LEAVE_MS = 5_000;
     private static final long OTHER_CLUSTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final int MANY_NODES = 8;
+    private static final long WARM_UP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final MemberRegistry registry;
     private final PeerContacts contacts;
     private final JoinTask joining;
@@ -195,6 +198,22 @@ public final class GossipMembership implements Membership {
 
     /** Receives the messages of the wire before the library does. */
     private final class Letters implements TransportListener {
+        private final long startNanos = System.nanoTime();
+        private volatile boolean anyBroken;
+
+        /**
+         * Many nodes that start together miss the ping timeout, and their refutations make them
+         * miss the next one. So such a node suspects no member at first, unless a connection has
+         * broken or a node ID is in dispute. The controller's fencing does not need these pings.
+         */
+        @Override
+        public boolean sendsPings() {
+            return anyBroken
+                    || System.nanoTime() - startNanos >= WARM_UP_NANOS
+                    || Math.max(peers().size(), boots()) + 1 < MANY_NODES
+                    || !rivals().isEmpty();
+        }
+
         @Override
         public String clusterId() {
             return self.clusterId();
@@ -225,6 +244,7 @@ public final class GossipMembership implements Membership {
 
         @Override
         public void broken(HostPort peer) {
+            anyBroken = true;
             registry.broken(peer);
         }
 

@@ -79,6 +79,9 @@ public final class GossipTransport implements Transport, GossipListener.Context 
 
     @Override
     public Mono<Message> requestResponse(String address, Message request) {
+        if (!events.sendsPings() && LibraryMessages.packet(request) instanceof Packet.Ping) {
+            return Mono.empty(); // The library then concludes nothing about the member.
+        }
         return Mono.create(sink -> {
             Disposable answer =
                     incoming.asFlux()

@@ -32,4 +32,9 @@ public interface TransportListener {
 
     /** Gossip of another cluster was rejected; see {@link OtherCluster}. */
     void otherCluster(OtherCluster other);
+
+    /** Whether this node checks the other members at present. It always responds to their pings. */
+    default boolean sendsPings() {
+        return true;
+    }
 }

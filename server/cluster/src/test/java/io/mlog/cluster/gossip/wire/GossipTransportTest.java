@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,29 @@ import org.junit.jupiter.api.Test;
 class GossipTransportTest {
     private static final String KEY = "one-key-of-22-characters";
     private static final String OTHER_KEY = "other-key-of-22-characters";
+
+    @Test
+    void aPingThatIsHeldBackEndsWithoutAResult() throws Exception {
+        try (RecordingTransport one = RecordingTransport.of("C");
+                RecordingTransport two = RecordingTransport.of("C")) {
+            one.sendsPings = false;
+            Packet ping =
+                    new Packet.Ping(
+                            Packet.Step.ASK,
+                            one.boot(),
+                            two.boot(),
+                            Optional.empty(),
+                            Optional.empty());
+            var request =
+                    LibraryMessages.message(new GossipMessage("C", one.address(), "c-1", ping));
+
+            assertThat(one.transport.requestResponse(two.address().toString(), request).toFuture())
+                    .isCompletedWithValue(null);
+            one.sendTo(two);
+            two.awaitLetterOf(one);
+            assertThat(two.messages).noneMatch(each -> each.packet().equals(ping));
+        }
+    }
 
     @Test
     void messagesArriveInOrderOverOneConnection() throws Exception {

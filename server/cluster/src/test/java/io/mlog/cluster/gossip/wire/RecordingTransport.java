@@ -24,6 +24,7 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
     final List<GossipMessage> messages = new CopyOnWriteArrayList<>();
     final List<HostPort> broken = new CopyOnWriteArrayList<>();
     final List<Refusal> refusals = new CopyOnWriteArrayList<>();
+    volatile boolean sendsPings = true;
     private final String clusterId;
 
     private RecordingTransport(String clusterId, BoundPort port, String... keys) {
@@ -108,6 +109,11 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
     @Override
     public void attempted(HostPort peer, boolean accepted) {
         // Of no interest here.
+    }
+
+    @Override
+    public boolean sendsPings() {
+        return sendsPings;
     }
 
     @Override
