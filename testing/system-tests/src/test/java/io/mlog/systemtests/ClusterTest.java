@@ -62,9 +62,7 @@ class ClusterTest {
 
     @BeforeEach
     void awaitAllBrokers() {
-        for (int node = 1; node <= 3; node++) {
-            cluster.awaitAllVote(node);
-        }
+        cluster.awaitAllVote();
     }
 
     @AfterAll

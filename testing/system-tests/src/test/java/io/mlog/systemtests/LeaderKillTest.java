@@ -89,8 +89,8 @@ class LeaderKillTest {
     }
 
     /** Every third time the node that leads the metadata, else one after the other of the rest. */
-    private int victim(int kill) throws Exception {
-        int metadataLeader = view.raftLeader(1).orElseThrow();
+    private int victim(int kill) {
+        int metadataLeader = view.awaitController(LIMIT, 1);
         List<Integer> others = new ArrayList<>(List.of(1, 2, 3));
         others.remove(Integer.valueOf(metadataLeader));
         return kill % 3 == 0 ? metadataLeader : others.get(kill % others.size());

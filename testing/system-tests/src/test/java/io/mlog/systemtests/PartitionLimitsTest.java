@@ -53,7 +53,7 @@ class PartitionLimitsTest {
                     0, List.of("sh", "-c", "ulimit -n " + descriptors + "; exec \"$@\"", "sh"));
             Launch limited = Launch.of(command.toArray(String[]::new));
             broker.start(limited);
-            try (Admin admin = KafkaClients.admin(broker.address())) {
+            try (Admin admin = KafkaClients.patientAdmin(broker.address())) {
                 NewTopic topic = new NewTopic("many", partitions, (short) 1);
                 admin.createTopics(List.of(topic.configs(Map.of("segment.ms", "1")))).all().get();
             }

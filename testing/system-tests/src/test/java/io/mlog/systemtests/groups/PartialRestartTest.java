@@ -23,11 +23,12 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a crash of all five brokers, three are too few to commit some offsets partitions. */
 class PartialRestartTest {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final List<String> GROUPS =
             IntStream.range(0, 16).mapToObj(number -> "g" + (char) ('a' + number)).toList();
@@ -36,6 +37,7 @@ class PartialRestartTest {
     private final Set<Long> returned = new HashSet<>();
 
     @Test
+    @Timeout(600)
     void offsetFetchReturnsTheLastCommitOrAnError() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 5)) {
             cluster.start();

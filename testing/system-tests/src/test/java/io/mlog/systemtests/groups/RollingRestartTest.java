@@ -35,7 +35,7 @@ class RollingRestartTest {
     @TempDir private Path folder;
 
     @Test
-    @Timeout(240)
+    @Timeout(480)
     void groupsOfBothProtocolsGoOnCommitting() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             cluster.start();

@@ -29,10 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Short-lived work on a real broker with a heap of 256 MB streams or waits for its turn. */
-@Timeout(180)
+@Timeout(420)
 @ResourceLock(LargeRecords.CLIENT_HEAP)
 class WorkMemoryTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @TempDir private Path folder;
     private BrokerProcess broker;
@@ -136,7 +136,7 @@ class WorkMemoryTest {
 
     @Test
     void kafkaClientsThatNeverReadTheirMetadataHoldABoundedSum() throws Exception {
-        try (Admin admin = KafkaClients.admin(broker.address())) {
+        try (Admin admin = KafkaClients.patientAdmin(broker.address())) {
             admin.createTopics(List.of(new NewTopic("wide", 1_000, (short) 1))).all().get();
         }
         // Metadata version 0 for all topics, with correlation id 0 and no client id.

@@ -174,8 +174,8 @@ class RestoreKillsTest {
         assertThat(view.leader(1, "orders", 0)).isEmpty();
     }
 
-    private int controller() throws Exception {
-        return view.raftLeader(1).orElseThrow();
+    private int controller() {
+        return view.awaitController(LIMIT, 1);
     }
 
     private static void assertFinishes(Child command) throws Exception {
