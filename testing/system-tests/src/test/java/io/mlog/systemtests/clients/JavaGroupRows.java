@@ -50,7 +50,9 @@ final class JavaGroupRows {
                 consumer(
                         "subscribe to a SubscriptionPattern, group.protocol=consumer",
                         JavaGroupRows::matchesAtTheBroker),
-                consumer("commitSync, commitAsync, committed", JavaGroupRows::commits),
+                // commitAsync does not retry when the coordinator moves.
+                consumer("commitSync, commitAsync, committed", JavaGroupRows::commits)
+                        .onWholeCluster(),
                 admin(
                         "listGroups, describeConsumerGroups, removeMembersFromConsumerGroup, deleteConsumerGroups",
                         JavaGroupRows::administers),

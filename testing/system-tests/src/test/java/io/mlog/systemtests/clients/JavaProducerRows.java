@@ -42,8 +42,7 @@ final class JavaProducerRows {
                 Row.works(
                         Client.JAVA,
                         "producer with acks=all, not idempotent",
-                        stage ->
-                                inOrder(stage, Map.of("acks", "all", "enable.idempotence", false))),
+                        JavaProducerRows::notIdempotent),
                 Row.works(
                         Client.JAVA, "producer with gzip", stage -> inOrder(stage, codec("gzip"))),
                 Row.works(
@@ -104,6 +103,19 @@ final class JavaProducerRows {
         assertThat(offsets).isEqualTo(LongStream.range(0, COUNT).boxed().toList());
         awaitReadable(stage);
         assertThat(stage.read(0)).isEqualTo(texts);
+    }
+
+    /** A retry after a leader change can repeat or reorder a batch, but cannot lose one. */
+    private static void notIdempotent(Stage stage) throws Exception {
+        Map<String, Object> settings = Map.of("acks", "all", "enable.idempotence", false);
+        Stage restarting = stage.scene().stage(stage.name() + "-retried");
+        restarting.createTopic(1);
+        List<String> texts = Stage.texts(COUNT);
+        List<RecordMetadata> acknowledged = send(restarting, settings, texts);
+        List<String> stored = restarting.read(0);
+        assertThat(acknowledged).map(each -> stored.get((int) each.offset())).isEqualTo(texts);
+
+        stage.scene().whole(() -> inOrder(stage, settings));
     }
 
     private static void unacknowledged(Stage stage) throws Exception {

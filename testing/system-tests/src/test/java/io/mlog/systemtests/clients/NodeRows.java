@@ -19,11 +19,14 @@ final class NodeRows {
 
     private NodeRows() {}
 
+    /** Without idempotence, a retry after a leader change can repeat a batch. */
     static List<Row> rows() {
         return List.of(
-                kafkajs("producer with acks=all", stage -> writes(stage, KAFKAJS, "write")),
+                kafkajs("producer with acks=all", stage -> writes(stage, KAFKAJS, "write"))
+                        .onWholeCluster(),
                 kafkajs("idempotent producer", stage -> writes(stage, KAFKAJS, "write-idempotent")),
-                kafkajs("producer with gzip", stage -> writes(stage, KAFKAJS, "write-gzip")),
+                kafkajs("producer with gzip", stage -> writes(stage, KAFKAJS, "write-gzip"))
+                        .onWholeCluster(),
                 kafkajs(
                         "admin: topics, partitions, configs, offsets, cluster",
                         stage -> administers(stage, KAFKAJS)),
@@ -34,12 +37,16 @@ final class NodeRows {
                         "admin: set and fetch offsets, list, describe and delete groups",
                         NodeRows::administersGroups),
                 platformatic(
-                        "producer with acks=all", stage -> writes(stage, PLATFORMATIC, "write")),
+                                "producer with acks=all",
+                                stage -> writes(stage, PLATFORMATIC, "write"))
+                        .onWholeCluster(),
                 platformatic(
                         "idempotent producer",
                         stage -> writes(stage, PLATFORMATIC, "write-idempotent")),
                 platformatic(
-                        "producer with gzip", stage -> writes(stage, PLATFORMATIC, "write-gzip")),
+                                "producer with gzip",
+                                stage -> writes(stage, PLATFORMATIC, "write-gzip"))
+                        .onWholeCluster(),
                 platformatic(
                         "admin: topics, partitions, metadata",
                         stage -> administers(stage, PLATFORMATIC)),

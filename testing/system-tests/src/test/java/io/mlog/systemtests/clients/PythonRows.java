@@ -19,20 +19,24 @@ final class PythonRows {
 
     private PythonRows() {}
 
+    /** The admin clients and kafka-python's producer do not retry after a lost connection. */
     static List<Row> rows() {
         return List.of(
                 kafkaPython(
-                        "producer with acks=all, consumer with assign and seek",
-                        stage -> exchange(stage, PythonSpeaker.Library.KAFKA_PYTHON)),
+                                "producer with acks=all, consumer with assign and seek",
+                                stage -> exchange(stage, PythonSpeaker.Library.KAFKA_PYTHON))
+                        .onWholeCluster(),
                 kafkaPython(
                         "consumer in a group, commit",
                         stage -> readsAsMember(stage, PythonSpeaker.Library.KAFKA_PYTHON)),
                 kafkaPython(
-                        "admin: topics, partitions, configs",
-                        stage -> administers(stage, PythonSpeaker.Library.KAFKA_PYTHON)),
+                                "admin: topics, partitions, configs",
+                                stage -> administers(stage, PythonSpeaker.Library.KAFKA_PYTHON))
+                        .onWholeCluster(),
                 kafkaPython(
-                        "admin: list, describe and delete groups, list committed offsets",
-                        PythonRows::administersGroups),
+                                "admin: list, describe and delete groups, list committed offsets",
+                                PythonRows::administersGroups)
+                        .onWholeCluster(),
                 confluent(
                         "idempotent producer, consumer with assign",
                         stage -> exchange(stage, PythonSpeaker.Library.CONFLUENT)),
@@ -41,8 +45,9 @@ final class PythonRows {
                         stage -> readsAsMember(stage, PythonSpeaker.Library.CONFLUENT)),
                 confluent(ScriptTransactions.WHAT, PythonRows::transacts),
                 confluent(
-                        "admin: topics, partitions, configs",
-                        stage -> administers(stage, PythonSpeaker.Library.CONFLUENT)));
+                                "admin: topics, partitions, configs",
+                                stage -> administers(stage, PythonSpeaker.Library.CONFLUENT))
+                        .onWholeCluster());
     }
 
     private static Row kafkaPython(String what, Check check) {
