@@ -2,8 +2,8 @@ package io.mlog.storage.journal;
 
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.RecentAppends;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -168,10 +168,10 @@ public final class Journal {
 
     // ---- logs
 
-    /** Keeps a copy of appended batches for the next round, if possible. Does not block. */
-    public RecentAppends.@Nullable Copy copy(ByteBuffer batches, int from) {
+    /** The buffer for copies of appends; null while the journal is absent. Does not block. */
+    public @Nullable RecentAppends recentAppends() {
         JournalRing active = ring;
-        return active == null ? null : active.recent().add(batches, from);
+        return active == null ? null : active.recent();
     }
 
     /** Whether a start would replay entries for this partition. Does not block. */

@@ -2,6 +2,7 @@ package io.mlog.storage.journal;
 
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoDescriptorException;
+import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

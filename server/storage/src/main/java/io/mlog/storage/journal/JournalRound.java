@@ -1,6 +1,7 @@
 package io.mlog.storage.journal;
 
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,7 +54,7 @@ public final class JournalRound {
      *
      * @param position where the batches start in {@code segment}
      * @param baseOffset the offset of the first batch
-     * @param copy of the append at that position, if there is one
+     * @param copy of the latest appends to the segment, if there is one
      * @return false if the batches must be fsynced in their segment instead
      */
     public boolean add(
@@ -76,7 +77,7 @@ public final class JournalRound {
             // After a failed writeback, the page cache can return other bytes than were appended.
             // The fsync of the segment then reports the failure.
             boolean whole =
-                    (copy != null && copy.copyTo(batches))
+                    (copy != null && copy.read(batches, position))
                             || segment.read(batches, position) == sizeBytes;
             if (!whole || JournalEntry.endOffset(batches, baseOffset) == JournalEntry.INVALID) {
                 return false;

@@ -1,13 +1,12 @@
 package io.mlog.storage.log;
 
 import io.mlog.model.MlogException;
-import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.journal.JournaledLog;
-import io.mlog.storage.journal.RecentAppends;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.Boundaries;
@@ -39,13 +38,8 @@ final class JournalLink implements JournaledLog {
     /** Rises when entries are discarded, so that their rounds no longer count. Guarded by this. */
     private int generation;
 
-    /** The end of the last entry that a round took; null if there is none. */
-    private volatile @Nullable LogPosition taken;
-
-    private volatile @Nullable Appended appended;
-
-    /** A copy of the append that follows an entry. */
-    private record Appended(LogPosition from, RecentAppends.Copy copy) {}
+    /** Whether a round has taken an entry. */
+    private volatile boolean used;
 
     JournalLink(LogState log, LogFlush flush, Journal journal) {
         this.log = log;
@@ -68,15 +62,13 @@ final class JournalLink implements JournaledLog {
     }
 
     /**
-     * Takes note of an append, from index {@code first} of the buffer. Only an append directly
-     * after an entry is copied, so a log that does not use the journal copies nothing. The log's
-     * writer.
+     * Takes note of an append, from index {@code first} of the buffer. A log that does not use the
+     * journal copies nothing. The log's writer.
      */
-    void appended(ByteBuffer batches, int first) {
-        LogPosition from = taken;
-        if (from != null && from.offset() == BatchHeader.baseOffset(batches, first)) {
-            RecentAppends.Copy copy = journal.copy(batches, first);
-            appended = copy == null ? null : new Appended(from, copy);
+    void appended(Segment active, ByteBuffer batches, int first) {
+        RecentAppends recent = used ? journal.recentAppends() : null;
+        if (recent != null) {
+            active.copyLastAppend(recent, batches, first);
         }
     }
 
@@ -98,8 +90,7 @@ final class JournalLink implements JournaledLog {
             return () -> {};
         }
         this.whenFlushFails = whenFlushFails;
-        Appended last = appended;
-        RecentAppends.Copy copy = last != null && last.from().equals(from) ? last.copy() : null;
+
         if (!round.add(
                 this,
                 active.file(),
@@ -107,13 +98,12 @@ final class JournalLink implements JournaledLog {
                 from.position(),
                 bytes,
                 from.offset(),
-                copy)) {
+                active.recentAppends())) {
             return null;
         }
         boundaries.remember(end); // The high watermark will be here, so reads will end here.
         LogPosition to = new LogPosition(from.segmentBase(), end.position(), end.offset());
-        appended = null;
-        taken = to;
+        used = true;
         int added = generation;
         return () -> reached(to, added);
     }
@@ -172,8 +162,6 @@ final class JournalLink implements JournaledLog {
         synchronized (this) {
             generation++;
             journaled = null;
-            taken = null;
-            appended = null;
         }
     }
 

@@ -163,7 +163,7 @@ final class LogAppender {
         int first = batches.position();
         try {
             active.append(batches, nowMs, config.indexIntervalBytes());
-            journal.appended(batches, first);
+            journal.appended(active, batches, first);
             log.moved();
         } catch (NoDescriptorException nothingWritten) {
             log.epochs(before);

@@ -2,6 +2,7 @@ package io.mlog.storage.segment;
 
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,6 +51,7 @@ public final class Segment {
     private final SegmentTimes times = new SegmentTimes();
     private volatile BatchBoundary end;
     private volatile Boundaries boundaries = new Boundaries();
+    private volatile RecentAppends.@Nullable Copy recentAppends;
     private volatile @Nullable SegmentIndex index;
     private volatile TransactionIndex transactions;
     private volatile long maxTimestamp;
@@ -189,6 +191,16 @@ public final class Segment {
         end = at;
     }
 
+    /** Keeps the batches of the last {@link #append} in memory, if they are small. */
+    public void copyLastAppend(RecentAppends recent, ByteBuffer batches, int first) {
+        int position = end.position() - (batches.limit() - first);
+        recentAppends = recent.add(batches, first, position, recentAppends);
+    }
+
+    public RecentAppends.@Nullable Copy recentAppends() {
+        return recentAppends;
+    }
+
     /** Removes bytes that a failed append left after the end. */
     public void cutToEnd() throws IOException {
         cut(end.position());
@@ -218,6 +230,7 @@ public final class Segment {
         SegmentIndex shorter = index().cutAt(cut.position());
         shorter.deleteFiles();
         store.delete(files.transactionIndex());
+        recentAppends = null;
         end = cut;
         boundaries = new Boundaries();
         synchronized (this) {
@@ -316,6 +329,7 @@ public final class Segment {
             unloadIndex();
         }
         boundaries.clear();
+        recentAppends = null;
         file.releaseDescriptor();
     }
 

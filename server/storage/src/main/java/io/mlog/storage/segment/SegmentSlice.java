@@ -1,6 +1,7 @@
 package io.mlog.storage.segment;
 
 import io.mlog.records.RecordsSlice;
+import io.mlog.storage.file.RecentAppends;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,6 +63,10 @@ public final class SegmentSlice implements RecordsSlice {
         int limit = target.limit();
         target.limit(target.position() + wanted);
         try {
+            RecentAppends.Copy recent = segment.recentAppends();
+            if (recent != null && recent.read(target, position + from)) {
+                return;
+            }
             int count = segment.file().read(target, (long) position + from);
             if (count < wanted) {
                 throw new EOFException(

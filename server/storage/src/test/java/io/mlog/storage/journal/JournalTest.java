@@ -320,6 +320,37 @@ class JournalTest {
     }
 
     @Test
+    void neitherARoundNorAConsumerReadsSeveralRecentAppendsFromTheSegment() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(1);
+            long read = disk.store.readBytes();
+
+            disk.appendMany(2);
+
+            assertThat(journaled.flush(disk.log)).isTrue();
+            assertThat(disk.readFrom(1)).isEqualTo(Disk.expected(1, 3));
+            assertThat(disk.store.readBytes()).isEqualTo(read);
+        }
+    }
+
+    @Test
+    void theCopyOfATruncatedAppendIsNotServedWhenNoNewCopyReplacesIt() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(1);
+            disk.append("old");
+            disk.log.truncateTo(1);
+            Journal journal = journaled.journal();
+            journal.failed(Objects.requireNonNull(journal.ring()), new IOException("injected"));
+
+            disk.append("new");
+
+            assertThat(disk.readFrom(1)).containsExactly("1=new");
+        }
+    }
+
+    @Test
     void theCopyOfATruncatedAppendIsNotJournaled() throws IOException {
         try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
             Disk disk = journaled.disk;
