@@ -46,6 +46,9 @@ public final class Journal {
     /** Null unless the journal is active. */
     private volatile @Nullable JournalRing ring;
 
+    /** Outlives a failed ring, because idle segments still refer to it. */
+    private volatile @Nullable RecentAppends recent;
+
     /** The ring of the last round, which has a file open. Owned by the thread of the rounds. */
     private @Nullable JournalRing lastUsed;
 
@@ -170,8 +173,7 @@ public final class Journal {
 
     /** The buffer for copies of appends; null while the journal is absent. Does not block. */
     public @Nullable RecentAppends recentAppends() {
-        JournalRing active = ring;
-        return active == null ? null : active.recent();
+        return ring == null ? null : recent;
     }
 
     /** Whether a start would replay entries for this partition. Does not block. */
@@ -213,6 +215,9 @@ public final class Journal {
         created.grow();
         save(new JournalState(journalId, 0, Map.of()));
         owner.needsReplay(true);
+        if (recent == null) {
+            recent = new RecentAppends(created.fileBytes() / 2);
+        }
         ring = created;
     }
 

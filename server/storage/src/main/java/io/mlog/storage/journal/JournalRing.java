@@ -2,7 +2,6 @@ package io.mlog.storage.journal;
 
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoDescriptorException;
-import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +46,6 @@ final class JournalRing {
     private final int maxFiles;
     private final ByteBuffer buffer;
     private final ByteBuffer zeros;
-    private final RecentAppends recent;
 
     private int oldest; // guarded by this
     private int current; // guarded by this
@@ -79,11 +77,6 @@ final class JournalRing {
                 directory
                         .store()
                         .allocateBlocks(Math.min(fileBytes, JournalDirectory.WINDOW_BYTES));
-        this.recent = new RecentAppends(fileBytes / 2);
-    }
-
-    RecentAppends recent() {
-        return recent;
     }
 
     int fileBytes() {
