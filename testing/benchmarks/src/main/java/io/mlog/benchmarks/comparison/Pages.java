@@ -38,7 +38,7 @@ record Pages(Path checkout) {
             %s
             The brokers share the CPUs with the clients. Absolute figures vary between runs, so compare the products with each other. In each round, the products start on empty directories and run one after the other. Kafka has a heap of 1 GiB.
 
-            In the comparisons with Kafka, a load is measured for %.0f s, and mixed traffic for %.0f s. The first load of each kind has a warm-up of %.0f s, or twice that on three brokers. Later loads warm up for half of their length. Such short loads include some just-in-time compilation. With many partitions, they can miss mlog's [journal checkpoint](../internals/storage-format.md#the-journal).
+            In the comparisons with Kafka, a load is measured for %.0f s, and mixed traffic for %.0f s. The first load of each kind has a warm-up of %.0f s, or twice that on three brokers. Later loads warm up for half of their length. Such short loads include some just-in-time compilation. Mixed traffic on 1,000 partitions is measured for %.0f s, so that it includes one of mlog's [journal checkpoints](../internals/storage-format.md#the-journal).
 
             Unless a row says otherwise, it uses one broker, one partition and `acks=all`. With three brokers, topics have replication factor 3. CPU time is that of all broker processes, without the kernel's writeback threads. Latency lasts from the time at which a record was due until its acknowledgement.
 
@@ -62,7 +62,8 @@ record Pages(Path checkout) {
                         conditions,
                         Trial.MEASURED_SECONDS,
                         MixedLoad.MEASURED_SECONDS,
-                        Trial.FIRST_WARM_UP_SECONDS);
+                        Trial.FIRST_WARM_UP_SECONDS,
+                        MixedLoad.CHECKPOINT_SECONDS);
         String page =
                 replaced(
                         PERFORMANCE,

@@ -26,13 +26,19 @@ import java.util.regex.Pattern;
 public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes) {
     public static final double MEASURED_SECONDS = 10;
 
+    /** From this many partitions on, the cost of mlog's journal checkpoint must not be missed. */
+    private static final int MANY_PARTITIONS = 1_000;
+
+    public static final double CHECKPOINT_SECONDS = 30;
+
     private static final String ACKNOWLEDGEMENTS = "\"acknowledgementLatency\"";
 
     public Map<Figure, Double> measure(Trial trial) throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
         String topic = "mixed-" + partitions;
         cluster.createTopic(topic, trial.scaled(partitions));
-        Duration measured = trial.seconds(MEASURED_SECONDS);
+        Duration measured =
+                trial.seconds(partitions < MANY_PARTITIONS ? MEASURED_SECONDS : CHECKPOINT_SECONDS);
         Duration warmUp = trial.nextWarmUp(Trial.Traffic.GROUPS, measured);
         Path errors = Files.createTempFile(cluster.directory(), "bench", ".log");
         Process bench =
