@@ -8,6 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.BrokerService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What the cluster would lose if this broker stopped now. */
@@ -26,7 +27,12 @@ public final class StopRisks {
                     "the metadata quorum would have %d of %s left, which is not a majority: topic changes and leader elections would stop"
                             .formatted(left, Plural.of(voters.size(), "voter")));
         }
-        ShutdownImpact impact = ShutdownImpact.of(image, broker.brokerId());
+        Set<Integer> unreachable =
+                image.brokers().values().stream()
+                        .filter(each -> !broker.isThere(each.nodeId()))
+                        .map(BrokerImage::id)
+                        .collect(Collectors.toSet());
+        ShutdownImpact impact = ShutdownImpact.of(image, broker.brokerId(), unreachable);
         if (!impact.leaderless().isEmpty()) {
             missing.add(
                     "%s would have no leader: %s"

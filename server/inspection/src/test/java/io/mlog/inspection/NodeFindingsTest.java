@@ -140,7 +140,7 @@ final class NodeFindingsTest {
                 .satisfiesExactly(
                         risk -> assertThat(risk).contains("1 of 3 voters"),
                         risk -> assertThat(risk).endsWith("no leader: bills-0"),
-                        risk -> assertThat(risk).endsWith("acks=all: carts-0"));
+                        risk -> assertThat(risk).endsWith("acks=all: carts-0, orders-0"));
     }
 
     private ListFindings.Response response() {

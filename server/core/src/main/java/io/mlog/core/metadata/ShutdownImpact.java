@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What the cluster would lack while one broker is down. Fenced and stopping brokers count as down
@@ -22,6 +23,13 @@ public record ShutdownImpact(List<TopicPartition> leaderless, List<TopicPartitio
 
     /** The impact of a stop of {@code broker}, in the order of names and numbers. */
     public static ShutdownImpact of(MetadataImage image, int broker) {
+        return of(image, broker, Set.of());
+    }
+
+    /**
+     * The same while the {@code unreachable} brokers are down, although they are not fenced yet.
+     */
+    public static ShutdownImpact of(MetadataImage image, int broker, Set<Integer> unreachable) {
         List<TopicPartition> leaderless = new ArrayList<>();
         List<TopicPartition> underMinIsr = new ArrayList<>();
         for (TopicImage topic : image.topicsInOrder()) {
@@ -31,7 +39,7 @@ public record ShutdownImpact(List<TopicPartition> leaderless, List<TopicPartitio
                 }
                 long left =
                         partition.isr().stream()
-                                .filter(other -> other != broker)
+                                .filter(other -> other != broker && !unreachable.contains(other))
                                 .filter(other -> Assignments.active(image, other))
                                 .count();
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.TopicPartition;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the cluster would lack without a broker. */
@@ -37,6 +38,15 @@ class ShutdownImpactTest {
 
         assertThat(ShutdownImpact.of(cluster.image(), 1))
                 .isEqualTo(new ShutdownImpact(List.of(T0), List.of()));
+    }
+
+    @Test
+    void anUnreachableBrokerIsNotCountedOnBeforeItIsFenced() {
+        Commands cluster = Commands.clusterOf(5).withTopic(1, 2, 3);
+
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of(2)).underMinIsr())
+                .containsExactly(T0);
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of(4))).isEqualTo(NONE);
     }
 
     @Test
