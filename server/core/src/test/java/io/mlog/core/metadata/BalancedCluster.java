@@ -112,6 +112,10 @@ final class BalancedCluster {
         schedule.invalidate();
     }
 
+    boolean isProvisional() {
+        return schedule.isProvisional();
+    }
+
     BalanceStatus status() {
         return schedule.status();
     }

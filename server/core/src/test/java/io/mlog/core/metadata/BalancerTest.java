@@ -386,6 +386,24 @@ class BalancerTest {
     }
 
     @Test
+    void aMissingReportIsRequestedAgainBeforeItCounts() {
+        BalancedCluster cluster = BalancedCluster.of("---");
+        cluster.silent.add(2);
+        cluster.run(1000);
+        assertThat(cluster.isProvisional()).isTrue();
+
+        cluster.silent.clear();
+        cluster.run(1000);
+        assertThat(cluster.blockers()).isEmpty();
+
+        cluster.add("-");
+        cluster.silent.add(4);
+        cluster.run(5000);
+        assertThat(cluster.blockers()).containsExactly(Cause.NO_REPORT);
+        assertThat(cluster.isProvisional()).isFalse();
+    }
+
+    @Test
     void aBrokerThatDoesNotReportOrHasNoMemoryLeftReceivesNothingMore() {
         BalancedCluster cluster = BalancedCluster.of("---").withTopic("t", 24, 3);
         cluster.add("-");

@@ -316,7 +316,9 @@ public final class Balancer implements QuorumListener, AutoCloseable {
 
     private void publish(Term current) {
         BalanceStatus now = current.schedule.status();
-        status = Optional.of(now).filter(_ -> hasWork() && current.schedule.isSupported());
+        if (!current.schedule.isProvisional()) {
+            status = Optional.of(now).filter(_ -> hasWork() && current.schedule.isSupported());
+        }
         current.answering.forEach(caller -> caller.complete(now));
         current.answering.clear();
         for (Blocker blocker : now.blockers()) {

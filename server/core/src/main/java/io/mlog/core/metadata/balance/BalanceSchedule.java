@@ -39,6 +39,7 @@ public final class BalanceSchedule {
     private static final int IDLE_PLAN_INTERVALS = 3;
     private static final int PLANS_PER_INTERVAL = 10;
     private static final int STARTS_PER_INTERVAL = 40;
+    private static final int QUICK_REPEATS = 3;
     private static final Set<BalanceGoal> ALL = Set.of(BalanceGoal.values());
     private static final Set<BalanceGoal> URGENT =
             Set.of(BalanceGoal.REPLACE_OFFLINE, BalanceGoal.DRAIN, BalanceGoal.DISK);
@@ -63,6 +64,9 @@ public final class BalanceSchedule {
     private boolean partitionsChanged;
     private boolean moving;
     private long plannedMs;
+
+    /** Consecutive plans that lacked the report of a broker. */
+    private long incompletePlans;
 
     /** What to ask the brokers for. */
     public enum Survey {
@@ -150,7 +154,7 @@ public final class BalanceSchedule {
         boolean busy = moving || !progress.equals(BalanceProgress.NONE) || !running.isEmpty();
         boolean ranOut = moving && queue.isEmpty() && running.isEmpty();
         long intervalMs =
-                asked || outdated || ranOut
+                asked || outdated || ranOut || isProvisional()
                         ? planMs / PLANS_PER_INTERVAL
                         : busy || partitionsChanged ? planMs : IDLE_PLAN_INTERVALS * planMs;
         boolean unused =
@@ -199,6 +203,9 @@ public final class BalanceSchedule {
                         running.freedBytes(),
                         policy.diskPercent()),
                 onRequest);
+        boolean incomplete =
+                plan.blockers().stream().anyMatch(each -> each.cause() == Cause.NO_REPORT);
+        incompletePlans = incomplete ? incompletePlans + 1 : 0;
         queue.clear();
         queue.addAll(plan.moves());
         cancels.clear();
@@ -342,6 +349,14 @@ public final class BalanceSchedule {
         progress = image.balance().progress();
         carriesOut = false;
         moving = !running.isEmpty();
+    }
+
+    /**
+     * Whether the plan lacks a report that is requested again soon. A broker that is just starting
+     * sends none, which is no reason for a finding.
+     */
+    public boolean isProvisional() {
+        return incompletePlans > 0 && incompletePlans <= QUICK_REPEATS;
     }
 
     /** Whether the metadata version has the balancer. */
