@@ -2,9 +2,13 @@ package io.mlog.systemtests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
+import io.mlog.systemtests.disk.SmallFileStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CacheOnFullDiskTest {
     private static final int DISK_MIB = 160;
     private static final int REMOTE_MIB = 48;
+    private static final int BELOW_RESERVE_MIB = 3;
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -43,6 +48,7 @@ class CacheOnFullDiskTest {
                         broker.address(), filler, (DISK_MIB - REMOTE_MIB + 8) * Numbered.PER_MIB);
                 fill(broker, filler);
                 filler.await("the cache is empty", () -> cacheBytes(broker) == 0);
+                leaveLessThanTheReserve(directory.resolve("data"));
 
                 try (var consumer =
                         Reading.consumer(
@@ -61,6 +67,19 @@ class CacheOnFullDiskTest {
                     Numbered.verify(consumer, 0, end);
                 }
             }
+        }
+    }
+
+    /**
+     * A rejected record leaves some space, which the broker's next measurement offers to the cache.
+     */
+    private static void leaveLessThanTheReserve(Path data) throws IOException {
+        Await.eventually(
+                "the deletion of the cache's files",
+                () -> SmallFileStore.sizeOf(data.resolve("remote-cache").toFile()) == 0);
+        long usedBytes = SmallFileStore.sizeOf(data.toFile());
+        try (var ballast = new RandomAccessFile(data.resolve("ballast").toFile(), "rw")) {
+            ballast.setLength(((DISK_MIB - BELOW_RESERVE_MIB) << 20) - usedBytes);
         }
     }
 
