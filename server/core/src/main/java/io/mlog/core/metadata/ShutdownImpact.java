@@ -21,13 +21,10 @@ public record ShutdownImpact(List<TopicPartition> leaderless, List<TopicPartitio
         underMinIsr = List.copyOf(underMinIsr);
     }
 
-    /** The impact of a stop of {@code broker}, in the order of names and numbers. */
-    public static ShutdownImpact of(MetadataImage image, int broker) {
-        return of(image, broker, Set.of());
-    }
-
     /**
-     * The same while the {@code unreachable} brokers are down, although they are not fenced yet.
+     * The impact of a stop of {@code broker}, in the order of names and numbers.
+     *
+     * @param unreachable brokers that count as down, although they are not fenced yet
      */
     public static ShutdownImpact of(MetadataImage image, int broker, Set<Integer> unreachable) {
         List<TopicPartition> leaderless = new ArrayList<>();

@@ -16,8 +16,10 @@ class ShutdownImpactTest {
     void twoOfThreeInSyncReplicasAreEnough() {
         Commands cluster = Commands.clusterOf(4).withTopic(1, 2, 3);
 
-        assertThat(ShutdownImpact.of(cluster.image(), 1)).isEqualTo(NONE);
-        assertThat(ShutdownImpact.of(cluster.image(), 4)).as("has no replica").isEqualTo(NONE);
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of())).isEqualTo(NONE);
+        assertThat(ShutdownImpact.of(cluster.image(), 4, Set.of()))
+                .as("has no replica")
+                .isEqualTo(NONE);
     }
 
     @Test
@@ -26,9 +28,11 @@ class ShutdownImpactTest {
         cluster.inSync("t", 0, 1, 2);
 
         ShutdownImpact under = new ShutdownImpact(List.of(), List.of(T0));
-        assertThat(ShutdownImpact.of(cluster.image(), 1)).isEqualTo(under);
-        assertThat(ShutdownImpact.of(cluster.image(), 2)).isEqualTo(under);
-        assertThat(ShutdownImpact.of(cluster.image(), 3)).as("is not in sync").isEqualTo(NONE);
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of())).isEqualTo(under);
+        assertThat(ShutdownImpact.of(cluster.image(), 2, Set.of())).isEqualTo(under);
+        assertThat(ShutdownImpact.of(cluster.image(), 3, Set.of()))
+                .as("is not in sync")
+                .isEqualTo(NONE);
     }
 
     @Test
@@ -36,7 +40,7 @@ class ShutdownImpactTest {
         Commands cluster = Commands.clusterOf(3).withTopic(1, 2, 3);
         cluster.inSync("t", 0, 1);
 
-        assertThat(ShutdownImpact.of(cluster.image(), 1))
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of()))
                 .isEqualTo(new ShutdownImpact(List.of(T0), List.of()));
     }
 
@@ -52,10 +56,11 @@ class ShutdownImpactTest {
     @Test
     void aBrokerThatIsStoppingIsNotCountedOn() {
         Commands cluster = Commands.clusterOf(2).withTopic(1, 2);
-        assertThat(ShutdownImpact.of(cluster.image(), 1).leaderless()).isEmpty();
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of()).leaderless()).isEmpty();
 
         cluster.shutDown(2);
 
-        assertThat(ShutdownImpact.of(cluster.image(), 1).leaderless()).containsExactly(T0);
+        assertThat(ShutdownImpact.of(cluster.image(), 1, Set.of()).leaderless())
+                .containsExactly(T0);
     }
 }
