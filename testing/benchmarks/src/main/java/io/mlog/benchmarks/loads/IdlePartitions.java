@@ -28,6 +28,9 @@ public record IdlePartitions(int idle) {
     /** Both cases get the same warm-up, because they are compared with each other. */
     private static final double WARM_UP_SECONDS = 9;
 
+    /** The load is so light that one compilation would distort a shorter measurement. */
+    private static final double MEASURED_SECONDS = 15;
+
     public Map<Figure, Double> measure(Trial trial) throws Exception {
         trial.cluster().createTopic(ACTIVE.topic(), 1);
         double alone = cpuSeconds(trial, 0);
@@ -45,7 +48,7 @@ public record IdlePartitions(int idle) {
             consumer.endOffsets(assigned).forEach(consumer::seek);
             // At the measured rate, a broker would take minutes to compile its code.
             Trial.repeat(() -> transfer(producer, consumer, 1), trial.seconds(WARM_UP_SECONDS));
-            int records = trial.scaled((int) (PER_SECOND * Trial.MEASURED_SECONDS));
+            int records = trial.scaled((int) (PER_SECOND * MEASURED_SECONDS));
             double before = cluster.cpuSeconds();
             transfer(producer, consumer, records);
             return cluster.cpuSeconds() - before;
