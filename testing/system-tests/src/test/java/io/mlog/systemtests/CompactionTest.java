@@ -13,6 +13,7 @@ import io.mlog.systemtests.harness.ProcStat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -206,6 +207,11 @@ class CompactionTest {
             for (Path file : files.filter(each -> each.toString().endsWith(".log")).toList()) {
                 bytes += Files.size(file);
             }
+        } catch (NoSuchFileException e) {
+            if (!Files.isDirectory(directory)) {
+                throw e;
+            }
+            return sizeBytes(directory); // Compaction has replaced a listed segment.
         }
         return bytes;
     }
