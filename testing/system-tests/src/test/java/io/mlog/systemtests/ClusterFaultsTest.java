@@ -76,8 +76,7 @@ class ClusterFaultsTest {
             SteadyWriter kafka = topic.write(new KafkaSink(cluster.addresses(), "split"), EVERY);
             topic.readCopies();
             topic.tail();
-            topic.awaitProgress(LIMIT);
-            int old = leader(1, "split");
+            int old = awaitFullIsr(topic);
 
             cluster.network().isolate(old);
             CompletableFuture<Long> byMlog = mlog.nextAcknowledged(0);
@@ -180,8 +179,8 @@ class ClusterFaultsTest {
         try (ObservedTopic topic = ObservedTopic.create(cluster.processes(), name, 1)) {
             SteadyWriter writer = topic.write(new KafkaSink(cluster.addresses(), name), EVERY);
             topic.readCopies();
-            topic.awaitProgress(LIMIT);
-            int old = leader(1, name);
+            // The leader resigns only if both followers are in the ISR.
+            int old = awaitFullIsr(topic);
             for (int other : cluster.othersThan(old)) {
                 cluster.network()
                         .cutOneWay(
@@ -189,7 +188,9 @@ class ClusterFaultsTest {
                                 fromFollowers ? old : other,
                                 Port.CLIENT);
             }
-            Await.until(LIMIT, "another leader", () -> leader(old, name) != old);
+            Await.eventually(
+                    () -> "another leader than node-" + old + ": " + cluster.view().tell(name),
+                    () -> cluster.view().leader(old, name, 0).orElse(old) != old);
             writer.awaitProgress(LIMIT);
             cluster.network().heal();
             assertThat(topic.judge(LIMIT)).isEmpty();
@@ -201,8 +202,7 @@ class ClusterFaultsTest {
         try (ObservedTopic topic = ObservedTopic.create(cluster.processes(), "paused", 1)) {
             SteadyWriter writer = topic.write(new MlogSink(cluster.addresses(), "paused"), EVERY);
             topic.readCopies();
-            topic.awaitProgress(LIMIT);
-            int leader = leader(1, "paused");
+            int leader = awaitFullIsr(topic);
             int follower = cluster.othersThan(leader).getLast();
 
             cluster.pause(follower);
@@ -292,6 +292,18 @@ class ClusterFaultsTest {
                         topic.history(0).reader("somebody who begins late"))) {
             reader.awaitOffset(LIMIT, end);
         }
+    }
+
+    /** Waits until all three replicas have acknowledged a write, and returns the leader. */
+    private static int awaitFullIsr(ObservedTopic topic) throws Exception {
+        Await.until(
+                LIMIT,
+                "a write with a full ISR",
+                () -> {
+                    topic.awaitProgress(LIMIT);
+                    return cluster.view().isAllInSync(leader(1, topic.name()), topic.name());
+                });
+        return leader(1, topic.name());
     }
 
     private static int leader(int asked, String topic) throws Exception {

@@ -2,6 +2,8 @@ package io.mlog.systemtests.faults;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,16 +65,21 @@ final class SocketOwners implements ProxyPort.Callers {
 
     /** The inode of the caller's socket; 0 when it has none. */
     private synchronized long inode(Socket accepted) throws IOException {
-        String ports = ":%04X:%04X".formatted(accepted.getPort(), accepted.getLocalPort());
-        if (System.nanoTime() - readNanos > TABLE_VALID_NANOS || !inodes.containsKey(ports)) {
+        // The proxy connects to the same port at another address, possibly from the same port.
+        int address =
+                ByteBuffer.wrap(accepted.getLocalAddress().getAddress())
+                        .order(ByteOrder.nativeOrder())
+                        .getInt();
+        String key = ":%04X %08X:%04X".formatted(accepted.getPort(), address, accepted.getLocalPort());
+        if (System.nanoTime() - readNanos > TABLE_VALID_NANOS || !inodes.containsKey(key)) {
             inodes.clear();
             read("tcp6");
-            if (!inodes.containsKey(ports)) {
+            if (!inodes.containsKey(key)) {
                 read("tcp");
             }
             readNanos = System.nanoTime();
         }
-        return inodes.getOrDefault(ports, 0L);
+        return inodes.getOrDefault(key, 0L);
     }
 
     private void read(String table) throws IOException {
@@ -82,7 +89,7 @@ final class SocketOwners implements ProxyPort.Callers {
             if (fields.length > INODE
                     && (!fields[INODE].equals("0") || fields[STATE].equals(FIN_WAIT2))) {
                 inodes.merge(
-                        port(fields[LOCAL]) + port(fields[REMOTE]),
+                        port(fields[LOCAL]) + " " + ipv4(fields[REMOTE]),
                         Long.parseLong(fields[INODE]),
                         Math::max);
             }
@@ -91,6 +98,11 @@ final class SocketOwners implements ProxyPort.Callers {
 
     private static String port(String address) {
         return address.substring(address.indexOf(':'));
+    }
+
+    /** The IPv4 address and the port, without the prefix that the IPv6 table adds. */
+    private static String ipv4(String address) {
+        return address.substring(address.indexOf(':') - 2 * Integer.BYTES);
     }
 
     private static boolean has(long pid, Path socket) {
