@@ -1,5 +1,6 @@
 package io.mlog.systemtests.tiering;
 
+import io.mlog.systemtests.harness.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,17 +28,12 @@ public record StoreDirectory(Path root) {
                 .toArray(String[]::new);
     }
 
-    /**
-     * The objects of a topic whose names end with the suffix. Fails if one is deleted meanwhile.
-     */
+    /** The objects of a topic whose names end with the suffix. */
     public List<Path> objects(TieredTopic topic, String suffix) throws Exception {
-        String id = topic.id();
-        try (Stream<Path> all = Files.walk(root)) {
-            return all.filter(path -> path.toString().contains("/" + id + "/"))
-                    .filter(path -> path.toString().endsWith(suffix) && Files.isRegularFile(path))
-                    .sorted()
-                    .toList();
-        }
+        return Folders.files(root).stream()
+                .filter(path -> path.toString().contains("/" + topic.id() + "/"))
+                .filter(path -> path.toString().endsWith(suffix))
+                .toList();
     }
 
     long dataBytes(TieredTopic topic) throws Exception {
