@@ -44,7 +44,11 @@ abstract class WrongStoreMistakes {
             for (int node = 1; node <= 3; node++) {
                 on(directory.resolve("store" + node), cluster.node(node));
             }
-            cluster.start();
+            // The store of the first broker that records an identity becomes the cluster's store.
+            cluster.node(1).start(cluster.node(1).launch().with("--bootstrap"));
+            awaitBackup(cluster.node(1), directory.resolve("store1"));
+            cluster.startAgain(List.of(2, 3));
+            cluster.awaitAllVote();
             create(cluster.node(1), List.of(1, 2, 3));
             produce(cluster.node(1));
             awaitOffset(cluster.node(1), OffsetSpec.earliestLocal(), 1);
@@ -154,7 +158,10 @@ abstract class WrongStoreMistakes {
         try (BrokerProcess original = on(store, BrokerProcess.in(directory.resolve("data")))) {
             startWithRemoteRecords(original);
             awaitBackup(original, store);
+            // As in a snapshot of a machine, no file is renamed or deleted during the copy.
+            original.process().signal("STOP");
             Folders.copy(original.dataDir(), copy);
+            original.process().signal("CONT");
             try (BrokerProcess clone = on(store, BrokerProcess.in(copy));
                     Admin admin = KafkaClients.admin(clone.address())) {
                 clone.start();
