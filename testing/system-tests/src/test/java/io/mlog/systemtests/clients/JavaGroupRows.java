@@ -121,7 +121,12 @@ final class JavaGroupRows {
             members.commit();
             Set<TopicPartition> had = Set.copyOf(first.assigned());
             Set<TopicPartition> others = Set.copyOf(second.assigned());
-            members.leave(first);
+            // The consumer does not retry its leave request. The commit finds the coordinator.
+            stage.scene()
+                    .whole(() -> {
+                        members.commit();
+                        members.leave(first);
+                    });
             second.revoked().clear();
             var again = members.join(named, stage.topic());
             members.awaitShared(4);

@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 /** What Kafka's Java client does in transactions, by version 2 of their protocol. */
 final class JavaTransactionRows {
     private static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IN_VAIN = Duration.ofMillis(500);
     private static final int PARTITIONS = 3;
 

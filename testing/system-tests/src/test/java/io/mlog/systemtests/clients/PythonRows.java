@@ -2,6 +2,7 @@ package io.mlog.systemtests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.PythonSpeaker;
@@ -92,8 +93,11 @@ final class PythonRows {
 
     private static void administers(Stage stage, PythonSpeaker.Library library) throws Exception {
         run(stage, library, "admin");
-        assertThat(stage.admin().listTopics().names().get())
-                .doesNotContain(stage.topic() + "-admin");
+        // The script may have seen the deletion on another broker.
+        Await.until(
+                LIMIT,
+                "the deleted topic to leave the list",
+                () -> !stage.admin().listTopics().names().get().contains(stage.topic() + "-admin"));
     }
 
     private static void administersGroups(Stage stage) throws Exception {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -86,8 +87,7 @@ class SecureShareGroupsTest {
                 ShareGroup.of(stage)
                         .configure(Map.of("errors.deadletterqueue.topic.name", "dlq.allowed"));
         logins.files().security("add-client", "--name", "worker").ok();
-        acl("CN=worker", AclPermissionType.ALLOW, ResourceType.GROUP, stage.group());
-        acl("CN=worker", AclPermissionType.ALLOW, ResourceType.TOPIC, stage.topic());
+        acl("CN=worker", AclPermissionType.ALLOW, stage.name(), ResourceType.GROUP, ResourceType.TOPIC);
 
         try (ShareMember member = member(stage, logins.files().kafka("worker"))) {
             assertThat(
@@ -158,7 +158,7 @@ class SecureShareGroupsTest {
     @Test
     void aDeniedGroupDeliversNothing() throws Exception {
         Stage stage = filled("denied-group");
-        acl("app", AclPermissionType.DENY, ResourceType.GROUP, stage.group());
+        acl("app", AclPermissionType.DENY, stage.group(), ResourceType.GROUP);
 
         try (ShareMember member = member(stage, Map.of())) {
             assertThatThrownBy(() -> member.process(1, _ -> AcknowledgeType.ACCEPT))
@@ -169,7 +169,7 @@ class SecureShareGroupsTest {
     @Test
     void aDeniedTopicDeliversNothing() throws Exception {
         Stage stage = filled("denied-topic");
-        acl("app", AclPermissionType.DENY, ResourceType.TOPIC, stage.topic());
+        acl("app", AclPermissionType.DENY, stage.topic(), ResourceType.TOPIC);
 
         try (ShareMember member = member(stage, Map.of())) {
             assertThatThrownBy(() -> member.process(1, _ -> AcknowledgeType.ACCEPT))
@@ -214,23 +214,25 @@ class SecureShareGroupsTest {
         return new ShareMember(stage.addresses(), stage.group(), stage.topic(), settings);
     }
 
-    /** Allows or denies READ, and waits until every broker has the ACL. */
+    /** Allows or denies READ on a name without ACLs, and waits until every broker has each ACL. */
     private static void acl(
-            String user, AclPermissionType permission, ResourceType type, String name)
+            String user, AclPermissionType permission, String name, ResourceType... types)
             throws Exception {
-        var binding =
-                new AclBinding(
-                        new ResourcePattern(type, name, PatternType.LITERAL),
-                        new AccessControlEntry("User:" + user, "*", AclOperation.READ, permission));
-        superUser.createAcls(List.of(binding)).all().get();
+        var entry = new AccessControlEntry("User:" + user, "*", AclOperation.READ, permission);
+        for (ResourceType type : types) {
+            var resource = new ResourcePattern(type, name, PatternType.LITERAL);
+            superUser.createAcls(List.of(new AclBinding(resource, entry))).all().get();
+        }
+        Pattern quoted = Pattern.compile("\"" + name + "\"", Pattern.LITERAL);
         for (int node = 1; node <= BROKERS; node++) {
             int port = cluster.node(node).rpcPort();
             Await.until(
                     LIMIT,
-                    "the ACL on port " + port,
-                    () ->
-                            JsonRpc.call(port, "{\"id\":1,\"type\":\"ListAcls\"}")
-                                    .contains('"' + name + '"'));
+                    "the ACLs on port " + port,
+                    () -> {
+                        String acls = JsonRpc.call(port, "{\"id\":1,\"type\":\"ListAcls\"}");
+                        return quoted.matcher(acls).results().count() >= types.length;
+                    });
         }
     }
 }

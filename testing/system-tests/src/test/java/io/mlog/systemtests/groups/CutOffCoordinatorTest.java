@@ -40,8 +40,8 @@ class CutOffCoordinatorTest {
     void aCommittedOffsetNeverGoesBack() throws Exception {
         call(1, "{\"id\":1,\"type\":\"CreateTopic\",\"topic\":\"orders\"}");
         Await.until(LIMIT, "the first commit", () -> commitsAnywhere(1));
-        int old = cluster.view().leader(1, "__consumer_offsets", 0).orElseThrow();
-        assertThat(committed(old)).hasValue(1);
+        cluster.view().awaitAllInSync(LIMIT, 1, "__consumer_offsets");
+        int old = awaitCoordinatorWithOffset(1);
 
         cluster.network().isolate(old);
         Await.until(LIMIT, "a commit elsewhere", () -> commitsAnywhere(2));
@@ -50,6 +50,22 @@ class CutOffCoordinatorTest {
         cluster.network().heal();
         Await.until(LIMIT, "the old one to know", () -> !call(old, fetch()).contains("AVAILABLE"));
         assertThat(committed(old)).isIn(OptionalLong.empty(), OptionalLong.of(2));
+    }
+
+    /** Errors are retried, but the first successful response must have the offset. */
+    private int awaitCoordinatorWithOffset(long offset) {
+        int[] node = new int[1];
+        String[] response = {""};
+        Await.until(
+                LIMIT,
+                "an offset from the coordinator",
+                () -> {
+                    node[0] = cluster.view().leader(1, "__consumer_offsets", 0).orElseThrow();
+                    response[0] = call(node[0], fetch());
+                    return response[0].contains("FetchOffsetResponse");
+                });
+        assertThat(JsonRpc.number(response[0], "offset")).hasValue(offset);
+        return node[0];
     }
 
     private boolean commitsAnywhere(long offset) throws Exception {

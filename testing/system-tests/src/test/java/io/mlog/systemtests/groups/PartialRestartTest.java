@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaConnection;
@@ -51,6 +52,9 @@ class PartialRestartTest {
                                 .get();
                     }
                 }
+                new ClusterView(cluster).awaitAllInSync(LIMIT, 1, "__consumer_offsets");
+                // Without waiting for each exit, so that the controller cannot shrink an ISR.
+                IntStream.rangeClosed(1, 5).forEach(node -> cluster.node(node).process().kill());
                 IntStream.rangeClosed(1, 5).forEach(node -> cluster.node(node).kill9());
             }
 

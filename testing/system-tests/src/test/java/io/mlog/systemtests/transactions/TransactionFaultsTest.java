@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -126,6 +128,8 @@ class TransactionFaultsTest {
             move(shop, 0, List.of(2, 3));
             move(shop, 1, List.of(3, 2));
             move(shop, 2, List.of(1, 2, 3));
+            awaitThreeVoters(second);
+            awaitThreeVoters(third);
             first.kill9();
 
             shop.assertCommitted();
@@ -137,6 +141,15 @@ class TransactionFaultsTest {
             shop.commitOffset("plain", 8);
             assertThat(shop.stableOffset("plain")).isEqualTo(8);
         }
+    }
+
+    private static void awaitThreeVoters(BrokerProcess broker) {
+        String request = "{\"id\":1,\"type\":\"DescribeCluster\"}";
+        Pattern voter = Pattern.compile("\"voter\"");
+        Await.until(
+                Shop.LIMIT,
+                broker.address() + " to report three voters",
+                () -> voter.matcher(JsonRpc.call(broker.rpcPort(), request)).results().count() == 3);
     }
 
     private static void move(Shop shop, int partition, List<Integer> replicas) throws Exception {
