@@ -130,6 +130,13 @@ class GroupMemoryTest {
             cluster.start();
             AbandonedGroups.run(cluster.addresses(), 16);
             cluster.node(3).stop();
+            // A stopped broker leads its unreplicated partitions until the controller fences it.
+            Await.until(
+                    LIMIT,
+                    "node-1 to know that node-3 leads no offsets partition",
+                    () ->
+                            !cluster.describeTopic(1, "__consumer_offsets")
+                                    .contains("\"leaderNodeId\":\"node-3\""));
 
             Launch list = Launch.bin("mlog", "group", "list", "--timeout", "3s");
             var listed = Commands.run(LIMIT, list.with("--addrs", cluster.node(1).address()));
