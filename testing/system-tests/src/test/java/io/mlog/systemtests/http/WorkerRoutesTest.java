@@ -78,6 +78,11 @@ final class WorkerRoutesTest {
     void aNewGroupStartsAtTheEndAndIsNeverRewound() throws Exception {
         Worker worker = queue("late", "old");
         assertThat(web.post(worker.path("receive?wait=0"), "").values()).isEmpty();
+        // The empty response can arrive before the group has its start offset.
+        String offsets = "{\"id\":1,\"type\":\"DescribeShareOffsets\",\"group\":\"late\"}";
+        Await.eventually(
+                "the stored start offset",
+                () -> JsonRpc.call(broker.rpcPort(), offsets).contains("\"startOffset\":1"));
         produce("late", "new");
 
         assertThat(worker.receive("limit=10").values()).containsExactly("new");
