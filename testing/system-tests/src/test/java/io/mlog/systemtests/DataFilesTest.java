@@ -57,7 +57,7 @@ class DataFilesTest {
         assertThat(dump.exit()).as(dump.err()).isZero();
         assertThat(dump.err()).isEmpty();
         List<String> printed = Files.readAllLines(output);
-        assertThat(printed).filteredOn(line -> line.startsWith("record ")).hasSize(LINES);
+        assertThat(recordsOutsideTheJournal(printed)).isEqualTo(LINES);
         assertThat(printed)
                 .anyMatch(line -> line.startsWith("batch position=0 "))
                 .anyMatch(line -> line.startsWith("indexEntry "))
@@ -70,6 +70,20 @@ class DataFilesTest {
                 .anyMatch(line -> line.startsWith("identity "))
                 .anyMatch(line -> line.contains("command=\"CreateTopic\" name=\"lines\""))
                 .anyMatch(line -> line.startsWith("LeaderChange partition=\"lines-0\""));
+    }
+
+    /** A restarted broker removes the journal in the background, so a kill can leave it. */
+    private static int recordsOutsideTheJournal(List<String> printed) {
+        int records = 0;
+        boolean inJournal = false;
+        for (String line : printed) {
+            if (line.startsWith("file ")) {
+                inJournal = line.contains(".journal");
+            } else if (!inJournal && line.startsWith("record ")) {
+                records++;
+            }
+        }
+        return records;
     }
 
     /** Checkpoints and indexes follow the records within a second or so. */
@@ -103,10 +117,11 @@ class DataFilesTest {
         return Commands.run(LIMIT, Launch.bin("mlog", "verify", data.toString()));
     }
 
-    /** All but the locks, which hold nothing. */
+    /** All but the locks, and temporary files that the kill has left empty. */
     private static String[] files(Path data) throws IOException {
         try (Stream<Path> all = Files.walk(data)) {
             return all.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().endsWith(".tmp") || file.toFile().length() > 0)
                     .map(Path::toString)
                     .filter(file -> !file.endsWith("lock"))
                     .sorted()
