@@ -1,7 +1,6 @@
 package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
@@ -74,14 +73,20 @@ class BalancingTest {
                             "0 -> 3",
                             "even out replicas",
                             "nothing moves until you add --apply");
-            assertThat(run("why", "cluster").ok().out()).contains("The balancer would move");
-            assertThat(metric("mlog_balance_planned_moves")).isGreaterThanOrEqualTo(9);
+            awaitFinding("The balancer would move");
+            Await.until(LIMIT, "9 planned moves", () -> metric("mlog_balance_planned_moves") >= 9);
 
             assertThat(run("cluster", "balance", "--apply", "--wait", "100").ok().out())
                     .contains("The cluster is balanced");
-            assertThat(admin.describeCluster().nodes())
-                    .extracting(DescribeCluster.Node::replicas, DescribeCluster.Node::leads)
-                    .containsOnly(tuple(9, 3));
+            assertThat(admin.describeBalance().brokers())
+                    .extracting(DescribeBalance.Broker::replicas)
+                    .containsOnly(9);
+            Await.until(
+                    LIMIT,
+                    "9 replicas and 3 leaders on each broker",
+                    () ->
+                            admin.describeCluster().nodes().stream()
+                                    .allMatch(node -> node.replicas() == 9 && node.leads() == 3));
 
             assertThat(run("cluster", "leave", "node-2", "--timeout", "100").ok().out())
                     .contains("node-2 has left the cluster");
@@ -148,7 +153,9 @@ class BalancingTest {
                 LIMIT,
                 dead + " is replaced",
                 () -> replicas().get(number(dead) - 1) == 0 && !voters().contains(dead));
-        assertThat(voters()).hasSize(3);
+        // During joint consensus, neither the old nor the new voter is listed.
+        Await.until(LIMIT, "three voters", () -> voters().size() == 3);
+        assertThat(voters()).doesNotContain(dead);
         assertThat(assignments("orders")).allSatisfy(replicas -> assertThat(replicas).hasSize(3));
 
         cluster.startAgain(List.of(number(dead)));
@@ -174,9 +181,11 @@ class BalancingTest {
                                         .filter(member -> member.silentMs().orElse(0) > 15_000)
                                         .count()
                                 == 2);
-        assertThat(run("why", "cluster").ok().out())
-                .contains("Every broker in rack zone-3 is offline");
-        assertThat(metric("mlog_balance_blocked{cause=\"outage\"}")).isOne();
+        awaitFinding("Every broker in rack zone-3 is offline");
+        Await.until(
+                LIMIT,
+                "the metric of the outage",
+                () -> metric("mlog_balance_blocked{cause=\"outage\"}") == 1);
         assertThat(run("cluster", "balance", "--apply", "--wait", "10").exit()).isOne();
         assertThat(assignments("orders")).isEqualTo(before);
 
@@ -261,8 +270,7 @@ class BalancingTest {
                 configure("balance=on");
 
                 awaitPlan("the full disks are reported", plan -> plan.state().equals("blocked"));
-                assertThat(run("why", "cluster").ok().out())
-                        .contains("The disk use of node-1, node-2, node-3 is above 80 %");
+                awaitFinding("The disk use of node-1, node-2, node-3 is above 80 %");
                 assertThat(replicas()).containsOnly(10);
 
                 Files.delete(two.root().resolve("other"));
@@ -337,6 +345,11 @@ class BalancingTest {
 
     private void awaitPlan(String what, Predicate<DescribeBalance.Response> holds) {
         Await.until(LIMIT, what, () -> holds.test(admin.describeBalance()));
+    }
+
+    /** A newly elected controller reports no findings of the balancer until it has a plan. */
+    private void awaitFinding(String text) {
+        Await.until(LIMIT, text, () -> run("why", "cluster").ok().out().contains(text));
     }
 
     private static List<String> causes(DescribeBalance.Response plan) {

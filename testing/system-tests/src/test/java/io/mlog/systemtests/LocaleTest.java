@@ -50,7 +50,7 @@ class LocaleTest {
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
             IntStream.rangeClosed(1, 3).forEach(node -> translated(cluster.node(node)));
             cluster.start();
-            int controller = new ClusterView(cluster).raftLeader(1).orElseThrow();
+            int controller = new ClusterView(cluster).awaitController(LIMIT, 1);
 
             cluster.node(controller).kill9();
 
