@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
@@ -12,6 +13,7 @@ import io.mlog.systemtests.harness.Ran;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,12 +58,21 @@ class CommandLineTest {
         assertThat(run("group describe --group me").ok().out()).contains(" 10000 ");
 
         // 8 KiB are 1860 lines and a part of one; places are noted every KiB.
-        shell(
-                        "\"$mlog\" consumer connect --topic t --id slow --max 10000"
-                                + " | { dd bs=4096 count=2 iflag=fullblock; sleep 3; }")
-                .ok();
+        Pattern taken = Pattern.compile("\"offset\":1[5-8]\\d\\d,");
+        // The reader keeps the pipe open until the shell's stdin is closed.
+        String slow =
+                "exec 3<&0; \"$mlog\" consumer connect --topic t --id slow --max 10000"
+                        + " | { dd bs=4096 count=2 iflag=fullblock; sleep 3; cat <&3; }";
+        try (Child pipeline = Child.start(inShell(slow))) {
+            Await.until(
+                    LIMIT,
+                    "the commit of what the reader took",
+                    () -> taken.matcher(json("group describe --group slow")).find());
+            pipeline.stdin().close();
+            assertThat(pipeline.awaitExit(LIMIT)).isZero();
+        }
         assertThat(run("group describe --group slow --output json").ok().out())
-                .containsPattern("\"offset\":1[5-8]\\d\\d,");
+                .containsPattern(taken);
     }
 
     @Test
@@ -92,11 +103,11 @@ class CommandLineTest {
         json("topic create --topic to --partitions 3");
         shell(
                         "printf 'a:1\\nb:2\\nc:\\nd:\\377\\n' | \"$mlog\" producer connect --topic from"
-                                + " --key-separator : --tombstones --header h=x")
+                                + " --acks all --key-separator : --tombstones --header h=x")
                 .ok();
         String read =
                 "\"$mlog\" consumer connect --from-beginning --until-end --output json --topic ";
-        String write = " | \"$mlog\" producer connect --input json --topic ";
+        String write = " | \"$mlog\" producer connect --acks all --input json --topic ";
         shell(read + "from" + write + "to").ok();
         String printed = shell(read + "from | sort").ok().out();
         assertThat(printed).contains("\"valueBase64\":\"/w==\"", "\"value\":null").hasLineCount(4);
@@ -257,7 +268,8 @@ class CommandLineTest {
     }
 
     private void produce(int lines) throws Exception {
-        try (Child producer = Child.start(mlog("producer", "connect", "--topic", "t"))) {
+        try (Child producer =
+                Child.start(mlog("producer", "connect", "--topic", "t", "--acks", "all"))) {
             producer.stdin()
                     .write(
                             IntStream.range(0, lines)
@@ -270,11 +282,13 @@ class CommandLineTest {
     }
 
     private Ran shell(String line) throws Exception {
-        return Commands.run(
-                LIMIT,
-                Launch.of("sh", "-c", line)
-                        .env("mlog", Checkout.bin("mlog"))
-                        .env("MLOG_ADDRS", broker.address()));
+        return Commands.run(LIMIT, inShell(line));
+    }
+
+    private Launch inShell(String line) {
+        return Launch.of("sh", "-c", line)
+                .env("mlog", Checkout.bin("mlog"))
+                .env("MLOG_ADDRS", broker.address());
     }
 
     private Launch mlog(String... words) {

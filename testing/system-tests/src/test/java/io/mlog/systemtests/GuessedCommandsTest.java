@@ -45,8 +45,8 @@ class GuessedCommandsTest {
             echo three | mlog producer connect --addrs $B --topic logs => acks=leader
             mlog consume logs -n 1 => one
             mlog consume -b $B -t logs -o beginning -e -f '%k=%s %h;' => k=two a=b;
-            mlog topic consume logs -o -1 -c 1 => three
             mlog consume --topic logs --group readers --from-beginning --max-messages 3 => three
+            mlog topic consume logs -o -1 -c 1 => three
             mlog search logs -k k => two
             mlog group ls => readers
             mlog group --describe --group readers => COMMITTED OFFSET
