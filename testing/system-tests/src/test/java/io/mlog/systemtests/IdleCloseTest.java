@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class IdleCloseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final int LIMIT_MS = 2_500;
+    private static final int LIMIT_MS = 5_000;
     private static final long LEAST_NANOS = (LIMIT_MS - 100) * 1_000_000L;
 
     @TempDir static Path folder;

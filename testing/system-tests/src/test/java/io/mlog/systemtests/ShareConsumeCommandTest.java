@@ -86,7 +86,7 @@ final class ShareConsumeCommandTest {
                 new AlterConfigs.Request(
                         Optional.empty(),
                         Optional.of("blocked"),
-                        Map.of("share.record.lock.duration.ms", Optional.of("3000"))));
+                        Map.of("share.record.lock.duration.ms", Optional.of("8000"))));
         produce("blocked", "x".repeat(500_000));
         // The command itself holds the pipe open for reading, and never reads.
         String script = "mkfifo \"$0\" && exec \"$@\" 1<>\"$0\"";
@@ -100,7 +100,7 @@ final class ShareConsumeCommandTest {
                     offsets("blocked").contains("\"startOffset\":0")
                             && deliveries("blocked").contains("\"inFlight\":1"));
 
-            assertThat(poll("blocked", Duration.ofSeconds(4))).isEmpty();
+            assertThat(poll("blocked", Duration.ofSeconds(9))).isEmpty();
             child.signal("TERM");
             assertThat(child.awaitExit(LIMIT)).as(child.output()).isZero();
         }

@@ -276,7 +276,14 @@ public final class BrokerProcess implements AutoCloseable {
         Path threads = Path.of("/proc", Long.toString(process().pid()), "task");
         try (DirectoryStream<Path> each = Files.newDirectoryStream(threads)) {
             for (Path thread : each) {
-                names.add(Files.readString(thread.resolve("comm")).strip());
+                try {
+                    names.add(Files.readString(thread.resolve("comm")).strip());
+                } catch (IOException e) {
+                    // A thread can end after it was listed.
+                    if (Files.exists(thread)) {
+                        throw e;
+                    }
+                }
             }
         }
         return names;
