@@ -78,7 +78,7 @@ final class RaftSession {
 
     private ByteString append(AppendEntriesRequestProto request) throws IOException {
         checkPeers(request.getServerRequest());
-        AppendEntriesReplyProto reply = server.appendEntries(request);
+        AppendEntriesReplyProto reply = RatisInternals.append(division(), request);
         if (reply.getResult() != AppendResult.NOT_LEADER) {
             heard(request.getServerRequest());
             wiring.pings().received(senderOf(request.getServerRequest()), request);

@@ -2,6 +2,9 @@ package org.apache.ratis.server.impl;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -48,9 +51,43 @@ public final class RatisInternals {
                 server.getRole().transitionRole(configured);
             }
             if (waitsAsVoter(server)) {
-                server.getRole().startFollowerState(server, "the log makes it a voter");
+                startElectionTimer(server);
                 lifeCycleOf(server).transition(LifeCycle.State.RUNNING);
             }
+        }
+    }
+
+    /**
+     * Appends the leader's entries. If they complete a listener's promotion, Ratis waits for the
+     * election timer's thread while it holds the lock that this thread needs. A listener's timer is
+     * therefore stopped while the configuration changes.
+     */
+    public static AppendEntriesReplyProto append(
+            RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+        RaftServerImpl server = (RaftServerImpl) division;
+        if (request.getEntriesList().stream().noneMatch(LogEntryProto::hasConfigurationEntry)) {
+            return server.appendEntries(request);
+        }
+        synchronized (server) {
+            if (server.getInfo().isListener()) {
+                var _ = server.getRole().shutdownFollowerState();
+            }
+        }
+        try {
+            return server.appendEntries(request);
+        } finally {
+            synchronized (server) {
+                if (server.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
+                        && (server.getInfo().isListener() || server.getInfo().isFollower())) {
+                    startElectionTimer(server);
+                }
+            }
+        }
+    }
+
+    private static void startElectionTimer(RaftServerImpl server) {
+        if (server.getRole().getFollowerState().isEmpty()) {
+            server.getRole().startFollowerState(server, "the configuration has changed");
         }
     }
 
@@ -114,7 +151,9 @@ public final class RatisInternals {
         if (present == RaftPeerRole.LISTENER && votes) {
             return RaftPeerRole.FOLLOWER;
         }
-        if (present == RaftPeerRole.FOLLOWER && listens) {
+        // A joining node's election timer can start before its log has the entry that adds it.
+        boolean joins = !votes && server.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
+        if (present == RaftPeerRole.FOLLOWER && (listens || joins)) {
             return RaftPeerRole.LISTENER;
         }
         return present;

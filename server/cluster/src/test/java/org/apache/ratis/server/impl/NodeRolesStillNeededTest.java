@@ -6,9 +6,12 @@ import static org.apache.ratis.server.impl.PlainRatis.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -21,6 +24,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +147,59 @@ class NodeRolesStillNeededTest {
                 .isEqualTo(RaftPeerRole.FOLLOWER);
         RatisInternals.takeConfiguredRole(b);
         assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
+    }
+
+    @Test
+    void aJoiningNodeShutsDownIfTheEntryThatAddsItIsLate() throws Exception {
+        ratis.electionTimeout = TimeDuration.valueOf(20, TimeUnit.MILLISECONDS);
+        RaftServerImpl b = ratis.start("b");
+        b.appendEntries(heartbeat());
+
+        Await.eventually(
+                "the shutdown; without it, RatisInternals.configuredRole can ignore joining nodes",
+                () -> !b.getInfo().isAlive());
+    }
+
+    @Test
+    void aJoiningNodeListensUntilItsLogMakesItAVoter() throws Exception {
+        RaftServerImpl b = ratis.start("b");
+        RatisInternals.takeConfiguredRole(b);
+        RatisInternals.append(b, heartbeat());
+        RatisInternals.takeConfiguredRole(b);
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
+
+        RatisInternals.append(b, append(BETWEEN, false));
+        RatisInternals.takeConfiguredRole(b);
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.FOLLOWER);
+        assertThat(b.getRole().getFollowerState()).as("the election timer").isPresent();
+    }
+
+    @Test
+    void aJoiningNodeVotesIfItsFirstEntriesMakeItAVoter() throws Exception {
+        RaftServerImpl b = ratis.start("b");
+        RatisInternals.takeConfiguredRole(b);
+        RatisInternals.append(b, append(VOTES, true));
+        RatisInternals.takeConfiguredRole(b);
+
+        assertThat(grants(b, candidacy())).isTrue();
+    }
+
+    @Test
+    void aListenerIsPromotedWhileItsElectionTimerWaitsForTheLock() throws Exception {
+        ratis.electionTimeout = TimeDuration.valueOf(20, TimeUnit.MILLISECONDS);
+        RaftServerImpl b = ratis.start("b", voter("a"), listener("b"));
+        Thread timer = b.getRole().getFollowerState().orElseThrow();
+        var promotion =
+                new FutureTask<>(() -> {
+                    synchronized (b) {
+                        Await.eventually(() -> timer.getState() == Thread.State.BLOCKED);
+                        RatisInternals.append(b, append(VOTES, false));
+                        return b.getInfo().getCurrentRole();
+                    }
+                });
+        Thread.ofPlatform().daemon().start(promotion);
+
+        assertThat(PlainRatis.done(promotion)).isEqualTo(RaftPeerRole.FOLLOWER);
     }
 
     private static boolean grants(RaftServerProtocol node, RequestVoteRequestProto request)

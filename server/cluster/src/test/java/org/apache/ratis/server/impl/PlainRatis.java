@@ -61,6 +61,9 @@ final class PlainRatis implements AutoCloseable {
 
     volatile Appenders appenders = LogAppender::newLogAppenderDefault;
 
+    /** The election timeout of the nodes that start from now on. */
+    TimeDuration electionTimeout = TimeDuration.valueOf(1, TimeUnit.HOURS);
+
     private final Path directory;
     private final Map<RaftPeerId, RaftServer> servers = new ConcurrentHashMap<>();
 
@@ -147,15 +150,15 @@ final class PlainRatis implements AutoCloseable {
         }
     }
 
-    private static RaftProperties properties(Path directory) {
+    private RaftProperties properties(Path directory) {
         TimeDuration never = TimeDuration.valueOf(1, TimeUnit.HOURS);
         RaftProperties properties = new RaftProperties();
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, DirectRpcType.class.getName());
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, never);
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, never);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, never);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, never);
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, electionTimeout);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, electionTimeout);
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, electionTimeout);
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, electionTimeout);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, never);
         RaftServerConfigKeys.setCloseThreshold(properties, never);
         // As in the product: else an entry after each commit tells the followers of it.
