@@ -40,7 +40,7 @@ final class GroupListQuery {
         return caller.any(
                         new DescribeCluster.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
                 .thenCompose(cluster ->
-                        leaderlessPartitions()
+                        leaderlessPartitions(cluster)
                                 .thenCompose(leaderless ->
                                         leaderless.isEmpty()
                                                 ? groupsOf(cluster)
@@ -57,26 +57,32 @@ final class GroupListQuery {
                                                                                 .CONSUMER_OFFSETS))));
     }
 
-    /** Empty also if the offsets topic does not exist, or this user may not describe it. */
-    private CompletableFuture<List<Integer>> leaderlessPartitions() {
+    /**
+     * Includes the partitions of a failed broker that is not fenced yet. Empty if the offsets topic
+     * does not exist, or this user may not describe it.
+     */
+    private CompletableFuture<List<Integer>> leaderlessPartitions(
+            DescribeCluster.Response cluster) {
+        List<String> asked = liveNodes(cluster).map(DescribeCluster.Node::id).toList();
         return caller.any(
                         new DescribeTopic.Request(InternalTopics.CONSUMER_OFFSETS, false),
                         RetryPolicy.ALWAYS,
                         caller.requestDeadline())
                 .thenApply(topic ->
                         topic.partitions().stream()
-                                .filter(partition -> partition.leaderNodeId().isEmpty())
+                                .filter(partition ->
+                                        partition.leaderNodeId().filter(asked::contains).isEmpty())
                                 .map(DescribeTopic.Partition::partition)
                                 .toList())
                 .exceptionally(unknown -> List.of());
     }
 
+    private static Stream<DescribeCluster.Node> liveNodes(DescribeCluster.Response cluster) {
+        return cluster.nodes().stream().filter(node -> !node.state().equals("failed"));
+    }
+
     private CompletableFuture<List<ListGroups.Group>> groupsOf(DescribeCluster.Response cluster) {
-        List<HostPort> nodes =
-                cluster.nodes().stream()
-                        .filter(node -> !node.state().equals("failed"))
-                        .map(DescribeCluster.Node::addr)
-                        .toList();
+        List<HostPort> nodes = liveNodes(cluster).map(DescribeCluster.Node::addr).toList();
         CompletableFuture<Stream<ListGroups.Group>> all =
                 CompletableFuture.completedFuture(Stream.of());
         for (HostPort node : nodes) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.ListOffsets;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +93,45 @@ class AdminClientTest {
                 .contains(
                         "the result is incomplete because the request to " + closed + " failed",
                         "Connection refused");
+    }
+
+    @Test
+    void groupsAreListedOnlyWhenEveryCoordinatorIsALiveNode() throws IOException {
+        AtomicInteger lookups = new AtomicInteger();
+        List<Integer> listedAfter = new CopyOnWriteArrayList<>();
+        try (FakeBroker broker = new FakeBroker(logs);
+                AdminClient admin = AdminClient.connect(broker.address().toString())) {
+            broker.script(request ->
+                    new FakeBroker.Verdict.Answer(
+                            switch (request) {
+                                case DescribeTopic.Request _ ->
+                                        offsetsLedBy(
+                                                lookups.incrementAndGet() < 3
+                                                        ? "gone"
+                                                        : broker.address().toString());
+                                case ListGroups.Request _ -> {
+                                    listedAfter.add(lookups.get());
+                                    yield new ListGroups.Response(List.of());
+                                }
+                                default -> cluster(broker.address());
+                            }));
+            admin.listGroups();
+        }
+        assertThat(listedAfter).containsExactly(3);
+    }
+
+    private static DescribeTopic.Response offsetsLedBy(String node) {
+        var partition =
+                new DescribeTopic.Partition(
+                        0,
+                        Optional.of(node),
+                        Optional.empty(),
+                        0,
+                        List.of(),
+                        List.of(),
+                        Optional.empty());
+        return new DescribeTopic.Response(
+                "__consumer_offsets", new TopicId(1, 2), 1, List.of(), List.of(partition));
     }
 
     private static DescribeCluster.Response cluster(HostPort... nodes) {
