@@ -87,7 +87,12 @@ class SecureShareGroupsTest {
                 ShareGroup.of(stage)
                         .configure(Map.of("errors.deadletterqueue.topic.name", "dlq.allowed"));
         logins.files().security("add-client", "--name", "worker").ok();
-        acl("CN=worker", AclPermissionType.ALLOW, stage.name(), ResourceType.GROUP, ResourceType.TOPIC);
+        acl(
+                "CN=worker",
+                AclPermissionType.ALLOW,
+                stage.name(),
+                ResourceType.GROUP,
+                ResourceType.TOPIC);
 
         try (ShareMember member = member(stage, logins.files().kafka("worker"))) {
             assertThat(

@@ -70,7 +70,8 @@ final class SocketOwners implements ProxyPort.Callers {
                 ByteBuffer.wrap(accepted.getLocalAddress().getAddress())
                         .order(ByteOrder.nativeOrder())
                         .getInt();
-        String key = ":%04X %08X:%04X".formatted(accepted.getPort(), address, accepted.getLocalPort());
+        String key =
+                ":%04X %08X:%04X".formatted(accepted.getPort(), address, accepted.getLocalPort());
         if (System.nanoTime() - readNanos > TABLE_VALID_NANOS || !inodes.containsKey(key)) {
             inodes.clear();
             read("tcp6");

@@ -149,7 +149,9 @@ class TransactionFaultsTest {
         Await.until(
                 Shop.LIMIT,
                 broker.address() + " to report three voters",
-                () -> voter.matcher(JsonRpc.call(broker.rpcPort(), request)).results().count() == 3);
+                () ->
+                        voter.matcher(JsonRpc.call(broker.rpcPort(), request)).results().count()
+                                == 3);
     }
 
     private static void move(Shop shop, int partition, List<Integer> replicas) throws Exception {
