@@ -15,6 +15,12 @@ final class FollowerProgress {
     /** In place of a boot epoch: the broker may not be in sync now. */
     static final long NO_BOOT = -1;
 
+    /**
+     * A follower that receives responses fetches at least every 500 ms. One that receives none
+     * reconnects after 3 s or more, and repeats its offset.
+     */
+    private static final long RECONNECT_GAP_MS = 2500;
+
     private final int brokerId;
     private long bootEpoch = NO_BOOT;
     private boolean committed;
@@ -26,6 +32,7 @@ final class FollowerProgress {
     private long seenLogEnd = Long.MAX_VALUE;
     private long lastCurrentMs;
     private long lastHeardMs;
+    private long lastRequestMs;
 
     /** When the follower last made progress, or lacked nothing. */
     private long lastMovedMs;
@@ -120,8 +127,11 @@ final class FollowerProgress {
         if (offset > fetchOffset) {
             lastMovedMs = nowMs;
         }
+        if (offset != fetchOffset || nowMs - lastRequestMs < RECONNECT_GAP_MS) {
+            lastHeardMs = nowMs;
+        }
+        lastRequestMs = nowMs;
         fetchOffset = offset;
-        lastHeardMs = nowMs;
         if (offset >= logEndOffset - lagRecords || offset >= seenLogEnd) {
             lastCurrentMs = nowMs;
         }
@@ -148,6 +158,7 @@ final class FollowerProgress {
         if (renewedMs != countedRenewalMs) {
             countedRenewalMs = renewedMs;
             lastHeardMs = nowMs - Math.clamp(wallMs - renewedMs, 0, elapsedMs);
+            lastRequestMs = lastHeardMs;
             lastCurrentMs = lastHeardMs;
         }
     }
@@ -157,7 +168,7 @@ final class FollowerProgress {
         return committed && bootEpoch != NO_BOOT;
     }
 
-    /** Time since the follower's last request. */
+    /** Time since the follower's last request, without those that it repeats after a timeout. */
     long silentMs(long nowMs) {
         return nowMs - lastHeardMs;
     }

@@ -97,6 +97,33 @@ class InSyncRulesTest {
     }
 
     @Test
+    void aLeaderWhoseResponsesAreLostResignsAlthoughAFollowerReconnects() {
+        Leader leader = new Leader(100, 2, 1, 2, 3).appended(105);
+        leader.fetched(2, 100);
+        leader.passes(700);
+        leader.fetched(3, 100);
+
+        leader.passesWhile(2800, () -> {});
+        leader.fetched(2, 100);
+        assertThat(leader.proposed()).isEmpty();
+        leader.passes(300);
+
+        assertThat(leader.proposed()).containsExactly(2, 3);
+    }
+
+    @Test
+    void aLeaderStaysIfAFollowerKeepsFetchingAfterItHasReconnected() {
+        Leader leader = new Leader(100, 2, 1, 2, 3);
+        leader.fetched(2, 100);
+        leader.passesWhile(1000, () -> leader.fetched(3, 100));
+
+        leader.passesWhile(2000, () -> {});
+        leader.passesWhile(1500, () -> leader.fetched(2, 100));
+
+        assertThat(leader.proposed()).containsExactly(1, 2);
+    }
+
+    @Test
     void aLeaderThatOneFollowerReachesStays() {
         Leader leader = new Leader(100, 2, 1, 2, 3);
 
