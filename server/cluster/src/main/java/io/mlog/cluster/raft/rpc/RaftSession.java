@@ -91,7 +91,7 @@ final class RaftSession {
 
     private ByteString install(InstallSnapshotRequestProto request) throws IOException {
         checkPeers(request.getServerRequest());
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        InstallSnapshotReplyProto reply = RatisInternals.install(division(), request);
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
             heard(request.getServerRequest());
         }

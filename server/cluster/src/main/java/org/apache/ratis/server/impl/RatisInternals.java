@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -41,12 +43,13 @@ public final class RatisInternals {
      */
     public static void takeConfiguredRole(RaftServer.Division division) {
         RaftServerImpl server = (RaftServerImpl) division;
-        if (configuredRole(server) == server.getInfo().getCurrentRole() && !waitsAsVoter(server)) {
+        if (configuredRole(server, false) == server.getInfo().getCurrentRole()
+                && !waitsAsVoter(server)) {
             return;
         }
         synchronized (server) {
             RaftPeerRole present = server.getInfo().getCurrentRole();
-            RaftPeerRole configured = configuredRole(server);
+            RaftPeerRole configured = configuredRole(server, false);
             if (present != configured) {
                 server.getRole().transitionRole(configured);
             }
@@ -57,30 +60,83 @@ public final class RatisInternals {
         }
     }
 
-    /**
-     * Appends the leader's entries. If they complete a listener's promotion, Ratis waits for the
-     * election timer's thread while it holds the lock that this thread needs. A listener's timer is
-     * therefore stopped while the configuration changes.
-     */
+    /** Appends the leader's entries, and takes the role that they give this node. */
     public static AppendEntriesReplyProto append(
             RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
         RaftServerImpl server = (RaftServerImpl) division;
-        if (request.getEntriesList().stream().noneMatch(LogEntryProto::hasConfigurationEntry)) {
-            return server.appendEntries(request);
+        for (int index = request.getEntriesCount() - 1; index >= 0; index--) {
+            LogEntryProto entry = request.getEntries(index);
+            if (entry.hasConfigurationEntry()) {
+                stopElections(server, request.getLeaderTerm(), entry);
+                try {
+                    return server.appendEntries(request);
+                } finally {
+                    resumeElections(server, request.getInitializing());
+                }
+            }
         }
+        return server.appendEntries(request);
+    }
+
+    /** Installs a part of the leader's snapshot, and takes the role that it gives this node. */
+    public static InstallSnapshotReplyProto install(
+            RaftServer.Division division, InstallSnapshotRequestProto request) throws IOException {
+        RaftServerImpl server = (RaftServerImpl) division;
+        if (!request.hasLastRaftConfigurationLogEntryProto()) {
+            return server.installSnapshot(request);
+        }
+        stopElections(
+                server, request.getLeaderTerm(), request.getLastRaftConfigurationLogEntryProto());
+        try {
+            return server.installSnapshot(request);
+        } finally {
+            resumeElections(server, true);
+        }
+    }
+
+    /**
+     * Stops the election timer before a new configuration arrives, unless this node is a voter and
+     * remains one. Ratis shuts down a node that stands for election after it has lost its vote. And
+     * to promote a listener, Ratis waits for the timer's thread while it holds the lock that this
+     * thread needs.
+     */
+    private static void stopElections(
+            RaftServerImpl server, long leaderTerm, LogEntryProto configuration)
+            throws IOException {
+        boolean losesVote =
+                configuration.getConfigurationEntry().getPeersList().stream()
+                        .noneMatch(peer -> peer.getId().equals(server.getId().toByteString()));
         synchronized (server) {
-            if (server.getInfo().isListener()) {
+            long term = server.getInfo().getCurrentTerm();
+            if (leaderTerm < term) {
+                return;
+            }
+            if (losesVote && server.getInfo().isCandidate()) {
+                var _ =
+                        server.changeToFollowerAndPersistMetadata(
+                                term, true, "a leader has sent its log");
+            }
+            if (losesVote || server.getInfo().isListener()) {
                 var _ = server.getRole().shutdownFollowerState();
             }
         }
-        try {
-            return server.appendEntries(request);
-        } finally {
-            synchronized (server) {
-                if (server.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
-                        && (server.getInfo().isListener() || server.getInfo().isFollower())) {
-                    startElectionTimer(server);
+    }
+
+    /**
+     * Takes the new role and restarts the election timer.
+     *
+     * @param beingAdded whether a configuration without this node precedes its addition, as for a
+     *     former voter that returns. Otherwise such a configuration removes the node.
+     */
+    private static void resumeElections(RaftServerImpl server, boolean beingAdded) {
+        synchronized (server) {
+            if (server.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
+                    && (server.getInfo().isListener() || server.getInfo().isFollower())) {
+                RaftPeerRole configured = configuredRole(server, beingAdded);
+                if (configured != server.getInfo().getCurrentRole()) {
+                    server.getRole().transitionRole(configured);
                 }
+                startElectionTimer(server);
             }
         }
     }
@@ -139,7 +195,7 @@ public final class RatisInternals {
      * Follower or listener when the configuration contradicts the present role, else the present
      * role.
      */
-    private static RaftPeerRole configuredRole(RaftServerImpl server) {
+    private static RaftPeerRole configuredRole(RaftServerImpl server, boolean beingAdded) {
         RaftPeerRole present = server.getInfo().getCurrentRole();
         RaftConfigurationImpl configuration = server.getRaftConf();
         // Ratis shuts down a candidate that is not a voter of the new configuration. So a voter
@@ -152,7 +208,11 @@ public final class RatisInternals {
             return RaftPeerRole.FOLLOWER;
         }
         // A joining node's election timer can start before its log has the entry that adds it.
-        boolean joins = !votes && server.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
+        boolean joins =
+                !votes
+                        && (beingAdded
+                                || server.getInfo().getLifeCycleState()
+                                        == LifeCycle.State.STARTING);
         if (present == RaftPeerRole.FOLLOWER && (listens || joins)) {
             return RaftPeerRole.LISTENER;
         }

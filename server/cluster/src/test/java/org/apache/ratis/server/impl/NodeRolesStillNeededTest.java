@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * plays the leader "a".
  */
 class NodeRolesStillNeededTest {
+    private static final RaftConfigurationProto ABSENT = quorum(List.of("a"), List.of());
     private static final RaftConfigurationProto LISTENS = quorum(List.of("a"), List.of("b"));
     private static final RaftConfigurationProto VOTES = quorum(List.of("a", "b"), List.of());
 
@@ -200,6 +202,60 @@ class NodeRolesStillNeededTest {
         Thread.ofPlatform().daemon().start(promotion);
 
         assertThat(PlainRatis.done(promotion)).isEqualTo(RaftPeerRole.FOLLOWER);
+    }
+
+    @Test
+    void aFormerVoterThatIsBeingAddedShutsDownIfItStandsForElection() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("a"), voter("b"));
+
+        b.installSnapshot(snapshot(ABSENT));
+        PlainRatis.stand(b);
+
+        Await.eventually(
+                "the shutdown; without it, RatisInternals.install can go",
+                () -> !b.getInfo().isAlive());
+    }
+
+    @Test
+    void aFormerVoterListensAfterASnapshotThatPrecedesItsAddition() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("a"), voter("b"));
+
+        RatisInternals.install(b, snapshot(ABSENT));
+        RatisInternals.takeConfiguredRole(b);
+
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
+    }
+
+    @Test
+    void aFormerVoterListensAfterEntriesThatPrecedeItsAddition() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("a"), voter("b"));
+
+        RatisInternals.append(b, append(ABSENT, true));
+        RatisInternals.takeConfiguredRole(b);
+
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
+    }
+
+    @Test
+    void aRemovedVoterKeepsTheElectionTimerThatShutsItDown() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("a"), voter("b"));
+
+        RatisInternals.append(b, append(ABSENT, false));
+
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.FOLLOWER);
+        assertThat(b.getRole().getFollowerState()).as("the election timer").isPresent();
+    }
+
+    /** A snapshot of no entries, so that only its configuration takes effect. */
+    private InstallSnapshotRequestProto snapshot(RaftConfigurationProto quorum) {
+        return InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(fromLeader())
+                .setLeaderTerm(1)
+                .setSnapshotChunk(
+                        InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                                .setTermIndex(TermIndexProto.newBuilder().setIndex(-1)))
+                .setLastRaftConfigurationLogEntryProto(entry(quorum))
+                .build();
     }
 
     private static boolean grants(RaftServerProtocol node, RequestVoteRequestProto request)
