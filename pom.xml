@@ -44,6 +44,7 @@
     <module>tools/rest</module>
     <module>server/config</module>
     <module>server/features</module>
+    <module>server/links</module>
     <module>server/broker</module>
     <module>tools/cli</module>
     <module>tools/embedded</module>
@@ -266,6 +267,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-fixtures</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-features</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-links</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-embedded</artifactId><version>${project.version}</version></dependency>
