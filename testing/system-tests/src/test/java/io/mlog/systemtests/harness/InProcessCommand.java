@@ -31,6 +31,7 @@ record InProcessCommand(List<String> words) {
                     "user",
                     "acl",
                     "quota",
+                    "link",
                     "why");
 
     /** These words can make a command read stdin or open a broker's metadata log. */

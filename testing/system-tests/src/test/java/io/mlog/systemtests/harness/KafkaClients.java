@@ -103,7 +103,8 @@ public final class KafkaClients {
         }
     }
 
-    private static void readToEnd(
+    /** Hands over the records of these partitions, up to the ends that the consumer sees now. */
+    public static void readToEnd(
             KafkaConsumer<byte[], byte[]> consumer,
             Collection<TopicPartition> partitions,
             Consumer<ConsumerRecord<byte[], byte[]>> sink) {
