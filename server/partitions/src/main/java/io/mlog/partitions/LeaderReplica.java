@@ -6,6 +6,7 @@ import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.core.replication.LeaderState;
+import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.LogComparison;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.ErrorCode;
@@ -44,6 +45,9 @@ final class LeaderReplica implements Role {
 
     /** The DeleteRecords requests that wait for the low watermark; null before the first one. */
     private @Nullable ProduceWaiters deletions;
+
+    /** Null until a cluster link needs it. */
+    private @Nullable LinkedLeader linked;
 
     /**
      * Begins the leadership that {@code view} gives to this broker, at the log's end.
@@ -165,6 +169,9 @@ final class LeaderReplica implements Role {
 
     /** Applies the decisions of {@link LeaderState}. */
     private void decided() {
+        if (!(replica.link() instanceof LinkView.Writable)) {
+            linked().advanced();
+        }
         publish(leadership.settled());
         if (deletions != null) {
             deletions.release(leadership.lowWatermark(replica.log().durableLogStartOffset()));
@@ -277,6 +284,10 @@ final class LeaderReplica implements Role {
 
     private AppendOutcome append(ByteBuffer batches, Origin origin, String principal, long now) {
         int at = batches.position();
+        AppendOutcome readOnly = admission.checkLink(batches, at, now);
+        if (readOnly != null) {
+            return readOnly;
+        }
         boolean idempotent = BatchHeader.producerId(batches, at) != BatchHeader.NO_PRODUCER_ID;
         if (idempotent) {
             AppendOutcome known = admission.check(batches, at, origin, principal, now);
@@ -294,18 +305,30 @@ final class LeaderReplica implements Role {
         if (idempotent) {
             admission.appended(batches, at, origin, now);
         }
-        wakeFollowers();
-        if (replica.flushesBeforeItCounts()) {
-            replica.flushSoon();
-        } else {
-            logMoved();
-        }
+        appended();
         return new AppendOutcome.Appended(
                 baseOffset,
                 endOffset - 1,
                 stamp,
                 replica.tiered().startOffset(),
                 replica.highWatermark().value() >= endOffset);
+    }
+
+    /** Starts to replicate and flush the batches that were just appended. */
+    void appended() {
+        wakeFollowers();
+        if (replica.flushesBeforeItCounts()) {
+            replica.flushSoon();
+        } else {
+            logMoved();
+        }
+    }
+
+    LinkedLeader linked() {
+        if (linked == null) {
+            linked = new LinkedLeader(replica, this, leadership);
+        }
+        return linked;
     }
 
     ProducerAdmission admission() {

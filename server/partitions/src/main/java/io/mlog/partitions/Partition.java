@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -100,6 +101,11 @@ public final class Partition implements FetchTarget {
         return writer;
     }
 
+    /** Appends for a cluster link. */
+    public LinkedLog linked() {
+        return new LinkedLog(replica);
+    }
+
     /** Upkeep of the log: for the flusher, retention and compaction. */
     public PartitionMaintenance maintenance() {
         return maintenance;
@@ -153,7 +159,12 @@ public final class Partition implements FetchTarget {
     private void take(Role before, PartitionView view) {
         replica.allInSync(view.isr().size() == view.replicas().size());
         replica.countedOn(view.countsOn(replica.context().self().brokerId()));
-        replica.producers().inSync(view.isr().contains(replica.context().self().brokerId()));
+        replica.link(view.link());
+        // No leader here has admitted a source's producers, so the budget must be able to shed them.
+        replica.producers()
+                .inSync(
+                        view.isr().contains(replica.context().self().brokerId())
+                                && !view.link().followsSource());
         boolean sameEpoch = view.leaderEpoch() == before.leaderEpoch();
         LeaderReplica leader = before instanceof LeaderReplica former ? former : null;
         if (leads(view)) {
@@ -180,7 +191,11 @@ public final class Partition implements FetchTarget {
             replica.defer(rebuilding::begin);
         } else {
             replica.producers().forgetDistant(replica.log().logEndOffset());
-            replica.become(new LeaderReplica(replica, view, former));
+            LeaderReplica leader = new LeaderReplica(replica, view, former);
+            replica.become(leader);
+            if (view.link() instanceof LinkView.Promoting) {
+                leader.linked().promote();
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.mlog.core.producer.Marker;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SequenceOutcome;
 import io.mlog.core.producer.TransactionGuards;
+import io.mlog.core.replication.LinkView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Principals;
 import io.mlog.records.BatchHeader;
@@ -28,6 +29,40 @@ final class ProducerAdmission {
         this.replica = replica;
         this.producers = replica.producers();
         producers.account().holdsStarts(0);
+    }
+
+    /**
+     * The outcome for any batch that a cluster link keeps out of the log; null if none does (R15).
+     * The error is retriable, so a producer that has moved early waits for the promotion.
+     */
+    @Nullable AppendOutcome checkLink(ByteBuffer batch, int at, long nowMs) {
+        String readOnly = replica.readOnly();
+        if (readOnly == null) {
+            return null;
+        }
+        long producerId = BatchHeader.producerId(batch, at);
+        short epoch = BatchHeader.producerEpoch(batch, at);
+        int openEpoch = producerId < 0 ? -1 : producers.openEpoch(producerId);
+        boolean marker = BatchHeader.control(batch, at);
+        if (marker && openEpoch < 0) {
+            // The marker would end nothing, and its coordinator would retry an error forever. It
+            // may repeat a marker that is not committed yet, so it waits for the log end.
+            long last = replica.log().logEndOffset() - 1;
+            return outcome(new SequenceOutcome.Duplicate(last, last));
+        }
+        if (replica.link() instanceof LinkView.Fenced && producerId >= 0) {
+            if (marker || (openEpoch >= 0 && openEpoch == epoch)) {
+                return null;
+            }
+            int sequence = BatchHeader.baseSequence(batch, at);
+            int count = BatchHeader.recordCount(batch, at);
+            if (producers.check(producerId, epoch, sequence, count, nowMs)
+                    instanceof SequenceOutcome.Duplicate duplicate) {
+                return outcome(duplicate);
+            }
+        }
+        missed(batch.slice(at, BatchHeader.SIZE), nowMs);
+        return new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, readOnly);
     }
 
     /** The outcome for a batch that is not to be appended; null when it is. */

@@ -4,6 +4,7 @@ import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.HighWatermark;
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.core.replication.LinkView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -56,6 +57,7 @@ final class ReplicaState {
     private volatile @Nullable Stopped stopped;
     private volatile Verdict disk = Verdict.SOUND;
     private volatile PartitionSettings settings;
+    private volatile LinkView link = LinkView.WRITABLE;
     private volatile boolean countedOn;
     private volatile long readableEnd;
     private volatile long stableEnd;
@@ -220,6 +222,35 @@ final class ReplicaState {
         }
     }
 
+    /** What a cluster link means for this replica. Any thread. */
+    LinkView link() {
+        return link;
+    }
+
+    void link(LinkView now) {
+        link = now;
+    }
+
+    /** Why a cluster link keeps clients from changing the log; null if none does. Any thread. */
+    @Nullable String readOnly() {
+        return switch (link) {
+            case LinkView.Writable _ -> null;
+            case LinkView.Following following -> copiedBy(following.link());
+            case LinkView.Truncating truncating -> copiedBy(truncating.link());
+            case LinkView.Promoting promoting ->
+                    "%s is read-only until the failover of link '%s' is complete"
+                            .formatted(name, promoting.link());
+            case LinkView.Fenced fenced ->
+                    "%s is read-only because its topic is moving or has moved to %s; use that cluster"
+                            .formatted(name, fenced.destination());
+        };
+    }
+
+    private String copiedBy(String linkName) {
+        return "%s is read-only because link '%s' copies it from another cluster; use that cluster, or run 'mlog link cutover %s'"
+                .formatted(name, linkName, linkName);
+    }
+
     boolean allInSync() {
         return allInSync;
     }
@@ -278,6 +309,10 @@ final class ReplicaState {
     /** The leader's role, or the error for a DeleteRecords request. */
     LeaderReplica leaderForDeletion() {
         requireLeader();
+        String readOnly = readOnly();
+        if (readOnly != null) {
+            throw new MlogException(ErrorCode.POLICY_VIOLATION, readOnly);
+        }
         if (!settings.topic().delete()) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,

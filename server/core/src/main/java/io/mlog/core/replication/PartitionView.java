@@ -27,7 +27,9 @@ public record PartitionView(
         List<Integer> isr,
         List<Integer> eligible,
         int minIsr,
-        Map<Integer, Long> liveBoots) {
+        Map<Integer, Long> liveBoots,
+        LinkView link) {
+
     /** In place of a broker id: there is no leader. */
     public static final int NO_LEADER = -1;
 
@@ -36,6 +38,19 @@ public record PartitionView(
         isr = List.copyOf(isr);
         eligible = List.copyOf(eligible);
         liveBoots = Map.copyOf(liveBoots);
+    }
+
+    /** A partition that no cluster link restricts. */
+    public PartitionView(
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Integer> isr,
+            List<Integer> eligible,
+            int minIsr,
+            Map<Integer, Long> liveBoots) {
+        this(leader, leaderEpoch, partitionEpoch, replicas, isr, eligible, minIsr, liveBoots, LinkView.WRITABLE);
     }
 
     /** A partition without eligible replicas outside its ISR. */
