@@ -27,7 +27,7 @@ final class AccessDecider {
         return Decision.accept(List.of(new MetadataRecord.AccessChanged(command.edits())));
     }
 
-    private static void within(String what, int count, int most) {
+    static void within(String what, int count, int most) {
         if (count > most) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,

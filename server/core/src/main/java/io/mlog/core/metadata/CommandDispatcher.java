@@ -23,7 +23,7 @@ final class CommandDispatcher {
                             TopicDecider.create(RestoreDecider.unlessRestoring(image), c);
                     case MetadataCommand.DeleteTopic c ->
                             TopicDecider.delete(RestoreDecider.unlessRestoring(image), c);
-                    case MetadataCommand.CreatePartitions c -> TopicDecider.addPartitions(image, c);
+                    case MetadataCommand.CreatePartitions c -> TopicDecider.addPartitions(LinkedTopicDecider.unlessReadOnly(image, c.topic()), c);
                     case MetadataCommand.SetTopicConfigs c -> TopicConfigDecider.edit(image, c);
                     case MetadataCommand.ReplaceTopicConfigs c ->
                             TopicConfigDecider.replace(image, c);
@@ -55,6 +55,7 @@ final class CommandDispatcher {
                     case MetadataCommand.EndBacklogs c -> BacklogDecider.end(image, c);
                     case MetadataCommand.CommitRemote c -> RemoteDecider.commit(image, c);
                     case MetadataCommand.Restore c -> RestoreDecider.restore(image, c);
+                    case MetadataCommand.ChangeLink c -> LinkDecider.change(image, c);
                     case MetadataCommand.CompareImage c -> Decision.accept(List.of());
                     case MetadataCommand.Retired c ->
                             throw new MlogException(

@@ -23,6 +23,14 @@ sealed interface Decision {
     /** The command is refused. */
     record Rejected(Refused refusal) implements Decision {}
 
+    /** The facts of an accepted command. Throws the rejection otherwise. */
+    default List<MetadataRecord> orThrow() {
+        return switch (this) {
+            case Accepted accepted -> accepted.records();
+            case Rejected rejected -> throw rejected.refusal().toException();
+        };
+    }
+
     /** Accepts without an answer beyond success. */
     static Decision accept(List<MetadataRecord> records) {
         return new Accepted(records, after -> new Outcome.Nothing());

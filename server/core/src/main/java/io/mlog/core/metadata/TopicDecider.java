@@ -112,6 +112,7 @@ final class TopicDecider {
                     "topic %s with id %s no longer exists; the topic with that name now has id %s"
                             .formatted(command.name(), command.expectedId(), topic.id()));
         }
+        LinkedTopicDecider.requireNoSwitch(image, topic, "topic '%s'".formatted(topic.name()));
         return new Decision.Accepted(
                 List.of(new TopicDeleted(topic.name(), topic.id())),
                 after -> new Outcome.Topic(topic));

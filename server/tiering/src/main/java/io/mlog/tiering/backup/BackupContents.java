@@ -2,6 +2,7 @@ package io.mlog.tiering.backup;
 
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.codec.ImageCodec;
+import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.Set;
 
 /**
  * The body of a backup. Credentials are never stored in plaintext: without a cluster key they are
- * left out.
+ * left out. Cluster links are always left out, so a restored cluster never contacts their sources.
  *
  * <pre>
  * 0  4 number of users
@@ -68,7 +69,8 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 image.schemaIds(),
                 image.loweredMinIsr(),
                 image.missedOffsets(),
-                image.defaults());
+                image.defaults(),
+                LinksImage.EMPTY);
     }
 
     /** Whether the cluster had users, but no key with which to store them. */

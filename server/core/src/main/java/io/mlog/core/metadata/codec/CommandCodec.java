@@ -60,6 +60,7 @@ public final class CommandCodec {
     private static final int RAISE_SCHEMA_IDS = 45;
     private static final int RESTORE_MIN_ISR = 46;
     private static final int DECLARE_DEFAULTS = 51;
+    private static final int CHANGE_LINK = 52;
     private static final int SET_MISSED_OFFSETS = 50;
     private static final int SET_STORED_SCHEMA_IDS = 47;
 
@@ -159,6 +160,10 @@ public final class CommandCodec {
                 SafeguardFields.putNumbers(c.ids(), out);
             }
             case MetadataCommand.RestoreMinIsr _ -> out.putByte(RESTORE_MIN_ISR);
+            case MetadataCommand.ChangeLink c -> {
+                out.putByte(CHANGE_LINK);
+                out.putList(c.steps(), step -> LinkStepFields.put(step, out));
+            }
             case MetadataCommand.DeclareDefaults c -> {
                 out.putByte(DECLARE_DEFAULTS);
                 out.putInt(c.brokerId());
@@ -300,6 +305,9 @@ public final class CommandCodec {
                     case SET_STORED_SCHEMA_IDS ->
                             new MetadataCommand.SetStoredSchemaIds(SafeguardFields.takeNumbers(in));
                     case RESTORE_MIN_ISR -> new MetadataCommand.RestoreMinIsr();
+                    case CHANGE_LINK ->
+                            new MetadataCommand.ChangeLink(
+                                    in.takeList(Integer.BYTES, () -> LinkStepFields.take(in)));
                     case DECLARE_DEFAULTS ->
                             new MetadataCommand.DeclareDefaults(
                                     in.takeInt(), in.takeLong(), in.takeTexts());

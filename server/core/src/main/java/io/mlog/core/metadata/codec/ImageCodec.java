@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.BalanceImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -49,7 +50,7 @@ import java.util.zip.CRC32C;
  * says whether it is leaving.
  *
  * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs, and a broker has one
- * more byte that says whether it is lost.
+ * more byte that says whether it is lost. The {@link LinkFields} come last.
  *
  * <p>Earlier builds kept the offsets that groups had committed here; they are read and dropped.
  */
@@ -170,6 +171,9 @@ public final class ImageCodec {
                     });
             SafeguardFields.put(image.defaults(), out);
         }
+        if (image.level() >= MetadataLevel.LINKS) {
+            LinkFields.put(image.links(), out);
+        }
         return out.bytes();
     }
 
@@ -215,6 +219,7 @@ public final class ImageCodec {
                         : Map.of();
         ClusterDefaults defaults =
                 safeguards ? SafeguardFields.takeDefaults(in) : ClusterDefaults.NONE;
+        LinksImage links = level >= MetadataLevel.LINKS ? LinkFields.takeImage(in) : LinksImage.EMPTY;
         in.end();
         ClusterDefaults.InEffect inEffect = defaults.inEffect(level, configs);
         return new MetadataImage(
@@ -234,7 +239,8 @@ public final class ImageCodec {
                 schemaIds,
                 loweredMinIsr,
                 missedOffsets,
-                defaults);
+                defaults,
+                links);
     }
 
     private static <T, K, V> Map<K, V> unique(

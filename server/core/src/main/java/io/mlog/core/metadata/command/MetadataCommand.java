@@ -370,6 +370,22 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /**
+     * Applies steps of cluster links in their order, all of them or none. From {@link MetadataLevel}
+     * 11 on.
+     *
+     * @param steps at most {@link io.mlog.core.metadata.image.MetadataLimits#CHANGES_AT_ONCE}
+     */
+    record ChangeLink(List<? extends LinkStep> steps) implements MetadataCommand {
+        public ChangeLink {
+            steps = List.copyOf(steps);
+        }
+
+        public ChangeLink(LinkStep step) {
+            this(List.of(step));
+        }
+    }
+
     /** Records the work that the balancer has begun. From {@link MetadataLevel} 9 on. */
     record SetBalanceProgress(BalanceProgress progress) implements MetadataCommand {}
 

@@ -44,6 +44,7 @@ public final class ImageReplay {
     private AccessImage access;
     private BalanceImage balance;
     private final RemoteDraft remote;
+    private final LinksDraft links;
     private final CopyOnWriteMap<ConfigOwner, Map<String, String>> configs;
     private final Map<String, TopicDraft> drafts = new HashMap<>();
 
@@ -61,6 +62,7 @@ public final class ImageReplay {
         access = before.access();
         balance = before.balance();
         remote = new RemoteDraft(before.remote());
+        links = new LinksDraft(before.links());
         configs = new CopyOnWriteMap<>(before.configs());
     }
 
@@ -115,11 +117,19 @@ public final class ImageReplay {
             case ReplicasChange change -> draft(change.partition().topic()).move(change);
             case ConfigChanged change -> draft(change.topic()).configure(change);
             case TopicDeleted deleted -> {
+                drafts.remove(deleted.name());
                 changedTopics.put(deleted.name(), null);
                 loweredMinIsr.remove(deleted.name());
                 changedNames.put(deleted.id(), null);
                 remote.remove(deleted.id());
+                links.removeTopic(deleted.id());
             }
+            case MetadataRecord.LinkChanged changed -> links.put(changed.link());
+            case MetadataRecord.LinkDeleted deleted -> links.removeLink(deleted.name());
+            case MetadataRecord.LinkedTopicChanged changed -> links.put(changed.topic());
+            case MetadataRecord.AccessCopied copied -> links.put(copied);
+            case MetadataRecord.GroupsMoved moved -> links.put(moved);
+            case MetadataRecord.FenceChanged changed -> links.put(changed);
             case MetadataRecord.StoreIdentityChanged changed -> remote.put(changed.identity());
             case MetadataRecord.BacklogChanged changed -> remote.put(changed);
             case MetadataRecord.RemoteLogChanged changed ->
@@ -179,6 +189,7 @@ public final class ImageReplay {
                 new LoweredMinIsr(loweredMinIsr.map()),
                 missedOffsets.map(),
                 defaults,
+                links.image(),
                 before.summary().after(TopicChange.between(before.topicsByName(), topics)));
     }
 

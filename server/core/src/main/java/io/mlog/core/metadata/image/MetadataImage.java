@@ -45,6 +45,7 @@ public record MetadataImage(
         LoweredMinIsr loweredMinIsr,
         Map<String, MissedOffsets> missedOffsets,
         ClusterDefaults defaults,
+        LinksImage links,
         PartitionSummary summary) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
@@ -77,7 +78,8 @@ public record MetadataImage(
             SchemaIds schemaIds,
             LoweredMinIsr loweredMinIsr,
             Map<String, MissedOffsets> missedOffsets,
-            ClusterDefaults defaults) {
+            ClusterDefaults defaults,
+            LinksImage links) {
         this(
                 appliedIndex,
                 commandCount,
@@ -96,6 +98,7 @@ public record MetadataImage(
                 loweredMinIsr,
                 missedOffsets,
                 defaults,
+                links,
                 PartitionSummary.of(topicsByName));
     }
 
@@ -129,7 +132,8 @@ public record MetadataImage(
                 SchemaIds.NONE,
                 LoweredMinIsr.NONE,
                 Map.of(),
-                ClusterDefaults.NONE);
+                ClusterDefaults.NONE,
+                LinksImage.EMPTY);
     }
 
     /** The configs that were set for this owner. */
@@ -210,6 +214,7 @@ public record MetadataImage(
                 loweredMinIsr,
                 missedOffsets,
                 defaults,
+                links,
                 summary);
     }
 

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * topics are placed evenly per topic</td></tr>
  * <tr><td>10</td><td>tiered storage: remote logs, and restoring a cluster</td></tr>
  * <tr><td>11</td><td>safeguards against operator mistakes; cluster defaults; a min ISR above the
- * replication factor</td></tr>
+ * replication factor; cluster links</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -78,6 +78,9 @@ public final class MetadataLevel {
 
     /** From this level on {@code min.insync.replicas} may exceed the replication factor. */
     public static final int CAPPED_MIN_ISR = 11;
+
+    /** From this level on the metadata keeps cluster links. */
+    public static final int LINKS = 11;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

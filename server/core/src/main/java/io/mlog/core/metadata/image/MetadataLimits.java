@@ -35,5 +35,14 @@ public final class MetadataLimits {
     /** Most ACLs. */
     public static final int ACLS = 50_000;
 
+    /** Most cluster links. */
+    public static final int LINKS = 16;
+
+    /** Most characters of a link's definition, including its certificates. */
+    public static final int LINK_LENGTH = 512 * 1024;
+
+    /** Most groups that one link records as moved. */
+    public static final int MOVED_GROUPS = 100_000;
+
     private MetadataLimits() {}
 }

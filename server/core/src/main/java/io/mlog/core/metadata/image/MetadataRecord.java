@@ -6,6 +6,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,6 +163,24 @@ public sealed interface MetadataRecord {
     /** A share group has lost records. Null means that the loss was acknowledged. */
     record MissedOffsetsChanged(String group, @Nullable MissedOffsets offsets)
             implements MetadataRecord {}
+
+    /** A link was created or altered. */
+    record LinkChanged(Link link) implements MetadataRecord {}
+
+    /** A link is gone, and its remaining topics are ordinary topics. */
+    record LinkDeleted(String name) implements MetadataRecord {}
+
+    /** A topic was linked, or its state in the link changed. */
+    record LinkedTopicChanged(LinkedTopic topic) implements MetadataRecord {}
+
+    /** The set of ACLs and quotas that a link has added changed. */
+    record AccessCopied(String link, List<AccessEdit> edits) implements MetadataRecord {}
+
+    /** These groups, and no others, have moved from a link's source to this cluster. */
+    record GroupsMoved(String link, Set<String> groups) implements MetadataRecord {}
+
+    /** Another cluster has fenced a topic. Null means that the fence was lifted. */
+    record FenceChanged(TopicId topic, @Nullable String clusterId) implements MetadataRecord {}
 
     /** Users, ACLs or quotas changed. */
     record AccessChanged(List<AccessEdit> edits) implements MetadataRecord {}
