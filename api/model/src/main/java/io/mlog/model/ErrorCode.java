@@ -207,7 +207,9 @@ public enum ErrorCode {
      * The member of a share group does not hold the record, for example because its lock has
      * expired.
      */
-    INVALID_RECORD_STATE(121, false);
+    INVALID_RECORD_STATE(121, false),
+    /** Another cluster responds at the address of a link's source. */
+    INCONSISTENT_CLUSTER_ID(104, false);
 
     private final short kafkaCode;
     private final boolean retriable;

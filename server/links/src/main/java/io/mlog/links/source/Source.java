@@ -1,0 +1,293 @@
+package io.mlog.links.source;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.services.MemoryBudget;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.ClientRequest;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.clients.MetadataUpdater;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NetworkClientUtils;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.memory.MemoryPool;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One broker's connections to the source cluster of a link. They are opened on first use.
+ *
+ * <p>Thread-safe: the monitor guards the clients, and a request has its client to itself. Requests
+ * block, and fail with an {@link MlogException} that has Kafka's exception as a suppressed one.
+ */
+public final class Source implements AutoCloseable {
+    private static final int MAX_IDLE_CLIENTS = 3;
+    private static final int CALL_TIMEOUT_MS = 15_000;
+
+    private final String name;
+    private final List<HostPort> addresses;
+    private final Optional<String> clusterId;
+    private final SourceProperties properties;
+    private final MemoryBudget memory;
+    private final SourceClients clients;
+    private final Deque<NetworkClient> idle = new ArrayDeque<>();
+    private @Nullable Admin admin;
+    private boolean closed;
+
+    /** The node that responded last, and then the brokers that it listed. */
+    private volatile List<Node> known = List.of();
+
+    /**
+     * @param name of the link
+     * @param clusterId empty to accept any cluster, before the link exists
+     */
+    public Source(String name, List<HostPort> addresses, Optional<String> clusterId,
+            SourceProperties properties, MemoryBudget memory) {
+        this.name = name;
+        this.addresses = List.copyOf(addresses);
+        this.clusterId = clusterId;
+        this.properties = properties;
+        this.memory = memory;
+        this.clients = new SourceClients(clientProperties());
+    }
+
+    /**
+     * The shared admin client; do not close it. It accepts any cluster, so call {@link
+     * #checkClusterId} before changing the source and after reading from it.
+     */
+    public synchronized Admin admin() {
+        requireOpen();
+        if (admin == null) {
+            admin = clients.admin(bootstrapNodes(), memory);
+        }
+        return admin;
+    }
+
+    /**
+     * Waits for a result of the {@link #admin} client.
+     *
+     * @param what the operation, such as {@code list the groups}
+     */
+    public <T> T await(KafkaFuture<T> result, String what) {
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            throw failure("cannot %s on the source %s".formatted(what, this), Objects.requireNonNullElse(e.getCause(), e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MlogException(ErrorCode.NOT_READY, "the broker is stopping");
+        }
+    }
+
+    /** Fails with INCONSISTENT_CLUSTER_ID if another cluster responds at the source's address. */
+    public void checkClusterId() {
+        metadata(List.of());
+    }
+
+    /** The brokers and these topics. Checks the cluster ID, and never creates a topic. */
+    public MetadataResponse metadata(Collection<String> topics) {
+        return metadata(new MetadataRequest.Builder(List.copyOf(topics), false));
+    }
+
+    /** The same with every topic that the link's user may describe. */
+    public MetadataResponse allMetadata() {
+        return metadata(MetadataRequest.Builder.allTopics());
+    }
+
+    private MetadataResponse metadata(MetadataRequest.Builder request) {
+        List<Node> candidates = Stream.concat(known.stream(), bootstrapNodes().stream()).toList();
+        Set<String> tried = new HashSet<>();
+        long deadlineMs = Time.SYSTEM.hiResClockMs() + CALL_TIMEOUT_MS;
+        MlogException failure = null;
+        for (Node node : candidates) {
+            if (!tried.add(address(node))) {
+                continue;
+            }
+            try {
+                MetadataResponse response = send(node, request, MetadataResponse.class);
+                requireSameCluster(node, response.clusterId());
+                known = Stream.concat(Stream.of(node), response.brokers().stream()).toList();
+                return response;
+            } catch (MlogException e) {
+                failure = failure == null || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE ? e : failure;
+            }
+            if (Time.SYSTEM.hiResClockMs() > deadlineMs) {
+                // The next call begins with the nodes that this call has not reached.
+                known = candidates.stream().distinct()
+                        .sorted(Comparator.comparing(each -> tried.contains(address(each)))).toList();
+                break;
+            }
+        }
+        throw Objects.requireNonNull(failure);
+    }
+
+    private void requireSameCluster(Node node, @Nullable String found) {
+        if (clusterId.isPresent() && !clusterId.get().equals(found)) {
+            throw new MlogException(ErrorCode.INCONSISTENT_CLUSTER_ID,
+                    "%s belongs to cluster %s, but the source of link %s is cluster %s: set the source's address with 'mlog link alter %s --from HOST:PORT'"
+                            .formatted(address(node), found, name, clusterId.get(), name));
+        }
+    }
+
+    /** The partition's current leader. Each call sends a request. */
+    public Node leader(TopicPartition partition) {
+        Node leader = metadata(List.of(partition.topic())).buildCluster().leaderFor(partition);
+        if (leader == null || leader.isEmpty()) {
+            throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE,
+                    "%s has no leader on the source %s".formatted(partition, this));
+        }
+        return leader;
+    }
+
+    /** Sends the request once. After BROKER_NOT_AVAILABLE, the request may have taken effect. */
+    public <R extends AbstractResponse> R send(Node node, AbstractRequest.Builder<?> request, Class<R> type) {
+        NetworkClient client = borrow();
+        boolean reusable = false;
+        try {
+            // A connection that the source closed while it was idle must not count as a failure.
+            if (!NetworkClientUtils.isReady(client, node, Time.SYSTEM.milliseconds())) {
+                client.close(node.idString());
+            }
+            if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, SourceClients.REQUEST_TIMEOUT_MS)) {
+                throw new IOException("the connection timed out");
+            }
+            ClientRequest sent = client.newClientRequest(node.idString(), request,
+                    Time.SYSTEM.milliseconds(), true, CALL_TIMEOUT_MS, null);
+            R response = type.cast(NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM).responseBody());
+            reusable = true;
+            return response;
+        } catch (IOException e) {
+            throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE,
+                    "the source does not respond at %s: check that every mlog broker can reach this address, and that its listener uses security.protocol=%s"
+                            .formatted(address(node), properties.protocol()));
+        } catch (KafkaException | IllegalStateException | BufferUnderflowException e) {
+            throw failure("a request to the source at " + address(node) + " failed", e);
+        } finally {
+            if (!reusable || !keep(client)) {
+                client.close();
+            }
+        }
+    }
+
+    /** A new client, which the caller closes. The caller also releases complete responses. */
+    public NetworkClient networkClient(MetadataUpdater updater, int maxInFlight, int maxResponseBytes, MemoryPool pool) {
+        return clients.networkClient(updater, maxInFlight, maxResponseBytes, pool);
+    }
+
+    /** The link's addresses, with negative node IDs. */
+    public List<Node> bootstrapNodes() {
+        return IntStream.range(0, addresses.size())
+                .mapToObj(i -> new Node(-1 - i, addresses.get(i).host(), addresses.get(i).port()))
+                .toList();
+    }
+
+    public SourceProperties properties() {
+        return properties;
+    }
+
+    /** The properties for Kafka's Java client, in a new map. They contain the secrets. */
+    public Map<String, Object> clientProperties() {
+        Map<String, Object> all = properties.forKafka();
+        all.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, toString());
+        all.put(AdminClientConfig.CLIENT_ID_CONFIG, "mlog-link-" + name);
+        all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, SourceClients.REQUEST_TIMEOUT_MS);
+        all.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, CALL_TIMEOUT_MS);
+        all.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        all.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+        return all;
+    }
+
+    private synchronized NetworkClient borrow() {
+        requireOpen();
+        return idle.isEmpty()
+                ? clients.countedClient(new ManualMetadataUpdater(), memory, MetadataRecoveryStrategy.NONE)
+                : idle.pop();
+    }
+
+    private synchronized boolean keep(NetworkClient client) {
+        return !closed && idle.size() < MAX_IDLE_CLIENTS && idle.offerFirst(client);
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new MlogException(ErrorCode.NOT_READY,
+                    "link %s has changed, or the broker is stopping: repeat the command".formatted(name));
+        }
+    }
+
+    /**
+     * The source's error code is not passed on. A client would take it for an error of this cluster,
+     * and would authenticate again or look for another leader.
+     */
+    private static MlogException failure(String what, Throwable cause) {
+        MlogException failure =
+                switch (cause) {
+                    case SslAuthenticationException e -> new MlogException(ErrorCode.INVALID_CONFIG,
+                            "%s: the TLS handshake failed (%s): check the certificates in --source-config"
+                                    .formatted(what, Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                    case AuthenticationException e -> new MlogException(ErrorCode.INVALID_CONFIG,
+                            "%s: %s: check the credentials in --source-config".formatted(what, e.getMessage()));
+                    case AuthorizationException e -> new MlogException(ErrorCode.POLICY_VIOLATION,
+                            "%s: the source's ACLs deny this to the link's user (%s)".formatted(what, Errors.forException(e)));
+                    default -> new MlogException(
+                            cause instanceof RetriableException ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
+                            what + ": " + cause.getMessage());
+                };
+        failure.addSuppressed(cause);
+        return failure;
+    }
+
+    private static String address(Node node) {
+        return new HostPort(node.host(), node.port()).toString();
+    }
+
+    /** Fails the calls of the admin client. A request that is being sent still completes. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        idle.forEach(NetworkClient::close);
+        idle.clear();
+        if (admin != null) {
+            // Zero would wait for the client's thread without a limit.
+            admin.close(Duration.ofMillis(1));
+        }
+    }
+
+    /** The link's addresses. */
+    @Override
+    public String toString() {
+        return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
+    }
+}

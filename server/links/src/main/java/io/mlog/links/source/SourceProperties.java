@@ -1,0 +1,128 @@
+package io.mlog.links.source;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+
+/**
+ * The TLS and SASL properties of the connections to a source.
+ *
+ * <p>Only the listed names are accepted. A JAAS module, a class name or a file path would act with
+ * the broker's privileges, so certificates and keys are PEM text, and the user has librdkafka's
+ * {@code sasl.username} and {@code sasl.password}. No error message contains a value.
+ */
+public record SourceProperties(Map<String, String> values) {
+    public static final String PROTOCOL = "security.protocol";
+    public static final String MECHANISM = "sasl.mechanism";
+    public static final String USER = "sasl.username";
+    public static final String PASSWORD = "sasl.password";
+    public static final String TRUSTED = "ssl.truststore.certificates";
+    public static final String CHAIN = "ssl.keystore.certificate.chain";
+    public static final String KEY = "ssl.keystore.key";
+    public static final String HOST_VERIFICATION = "ssl.endpoint.identification.algorithm";
+
+    private static final List<String> ALLOWED =
+            List.of(PROTOCOL, MECHANISM, USER, PASSWORD, TRUSTED, CHAIN, KEY, HOST_VERIFICATION,
+                    "ssl.enabled.protocols", "ssl.cipher.suites");
+    private static final List<String> SECRET = List.of(PASSWORD, KEY);
+
+    /**
+     * @throws MlogException INVALID_CONFIG
+     */
+    public SourceProperties {
+        values = Map.copyOf(values);
+        String protocol = values.getOrDefault(PROTOCOL, "PLAINTEXT");
+        requireOneOf(PROTOCOL, protocol, "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
+        for (String name : values.keySet()) {
+            require(ALLOWED.contains(name),
+                    "a link does not accept the property %s: use only %s"
+                            .formatted(name.split("[^\\w.-]", 2)[0], String.join(", ", ALLOWED)));
+            require(name.equals(PROTOCOL)
+                            || (name.startsWith("ssl.") ? protocol.endsWith("SSL") : protocol.startsWith("SASL")),
+                    "%s has no effect with %s=%s: correct one of them".formatted(name, PROTOCOL, protocol));
+        }
+        if (protocol.startsWith("SASL")) {
+            requireOneOf(MECHANISM, values.getOrDefault(MECHANISM, ""), "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
+            for (String name : List.of(USER, PASSWORD)) {
+                require(!values.getOrDefault(name, "").isEmpty(), protocol + " requires " + name);
+            }
+        }
+        for (String name : List.of(TRUSTED, CHAIN)) {
+            require(!values.getOrDefault(name, "").contains("PRIVATE KEY"),
+                    "%s contains a private key: put the key only into %s, which is stored encrypted".formatted(name, KEY));
+        }
+        require(values.containsKey(CHAIN) == values.containsKey(KEY),
+                "a client certificate requires both %s and %s".formatted(CHAIN, KEY));
+        require(values.getOrDefault(HOST_VERIFICATION, "").matches("(?i)(https)?"),
+                HOST_VERIFICATION + " must be https or empty");
+    }
+
+    public Optional<String> find(String name) {
+        return Optional.ofNullable(values.get(name));
+    }
+
+    public String protocol() {
+        return values.getOrDefault(PROTOCOL, "PLAINTEXT");
+    }
+
+    /** The properties that may be stored in plaintext. */
+    public Map<String, String> withoutSecrets() {
+        Map<String, String> rest = new TreeMap<>(values);
+        SECRET.forEach(rest::remove);
+        return rest;
+    }
+
+    /** The password and the private key, if they are set. */
+    public Map<String, String> secrets() {
+        Map<String, String> secrets = new TreeMap<>(values);
+        secrets.keySet().retainAll(SECRET);
+        return secrets;
+    }
+
+    /** The same settings as Kafka's Java client takes them, in a new map. */
+    Map<String, Object> forKafka() {
+        Map<String, Object> kafka = new HashMap<>(values);
+        kafka.remove(USER);
+        kafka.remove(PASSWORD);
+        if (protocol().startsWith("SASL")) {
+            Class<?> module = "PLAIN".equals(values.get(MECHANISM)) ? PlainLoginModule.class : ScramLoginModule.class;
+            kafka.put("sasl.jaas.config",
+                    "%s required username=\"%s\" password=\"%s\";"
+                            .formatted(module.getName(), escaped(USER), escaped(PASSWORD)));
+        }
+        find(TRUSTED).ifPresent(_ -> kafka.put("ssl.truststore.type", "PEM"));
+        find(KEY).ifPresent(_ -> kafka.put("ssl.keystore.type", "PEM"));
+        return kafka;
+    }
+
+    /** Kafka's parser of JAAS also ends a quoted value at a line break. */
+    private String escaped(String name) {
+        return find(name).orElseThrow()
+                .replace("\\", "\\\\")
+                .replace("\"", "\\\"")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r");
+    }
+
+    private static void requireOneOf(String name, String value, String... allowed) {
+        require(List.of(allowed).contains(value), name + " must be one of " + String.join(", ", allowed));
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new MlogException(ErrorCode.INVALID_CONFIG, message);
+        }
+    }
+
+    /** Without the values. */
+    @Override
+    public String toString() {
+        return values.keySet().toString();
+    }
+}
