@@ -59,6 +59,7 @@ final class FetchingConsumer {
     FakeSecurity security = new FakeSecurity();
     FetchRequestData template = new FetchRequestData().setMinBytes(1);
     int quotaBytes = Integer.MAX_VALUE;
+    int lastFetchedEpoch = -1;
     long sessionClockMs;
     long sessionBytes;
 
@@ -126,6 +127,7 @@ final class FetchingConsumer {
                                 new FetchRequestData.FetchPartition()
                                         .setPartition(index)
                                         .setFetchOffset(offset)
+                                        .setLastFetchedEpoch(lastFetchedEpoch)
                                         .setPartitionMaxBytes(200));
             }
         });

@@ -56,7 +56,7 @@ final class FetchedPart implements RemoteWait {
                 reader == null
                         ? partitions.absent(wanted.partition())
                         : read(reader, Math.min(leftBytes, wanted.maxBytes()), first);
-        if (result.message() != null) {
+        if (result.message() != null || result.divergence().isPresent()) {
             recordBytes = 0;
             state = state == State.DOWNLOAD_FAILED ? state : State.FAILED;
         } else if (state == State.DUE && isAtEnd(result)) {

@@ -167,6 +167,16 @@ final class ReplicaReader implements FetchSource {
         }
         long start = replica.tiered().startOffset();
         long end = replica.log().logEndOffset();
+        if (wanted.offset() > end && mayStillCopy(wanted)) {
+            // OFFSET_OUT_OF_RANGE would make a consumer that has moved early reset its offset.
+            return refused(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the link has copied %s only up to offset %d, not %d; retry"
+                            .formatted(replica.name(), end, wanted.offset()));
+        }
+        if (leads && wanted.lastFetchedEpoch() >= 0 && wanted.offset() >= start) {
+            return divergence(wanted, role.leaderEpoch(), end);
+        }
         if (wanted.offset() >= start && wanted.offset() <= end) {
             return null;
         }
@@ -177,6 +187,38 @@ final class ReplicaReader implements FetchSource {
                 wanted.offset() < start ? ErrorCode.NOT_LEADER : ErrorCode.OFFSET_NOT_AVAILABLE,
                 "this follower's replica of %s has offsets %d to %d, not %d; read from the leader"
                         .formatted(replica.name(), start, end, wanted.offset()));
+    }
+
+    /** Whether the source of a link may continue this log to the client's position. */
+    private boolean mayStillCopy(PartitionFetch wanted) {
+        int last = wanted.lastFetchedEpoch();
+        return replica.link().followsSource() && (last < 0 || last >= replica.log().latestEpoch());
+    }
+
+    /**
+     * Compares the client's last epoch with the log (KIP-595); null if they agree.
+     *
+     * @param end the log end, read before the epochs so that they cover it without the lock
+     */
+    private @Nullable PartitionFetched divergence(PartitionFetch wanted, int leaderEpoch, long end) {
+        int last = wanted.lastFetchedEpoch();
+        OffsetAndEpoch own =
+                EpochEnd.onLeader(
+                        last,
+                        replica.log().endOffsetOfEpoch(last),
+                        replica.log().firstEpoch(),
+                        leaderEpoch,
+                        end);
+        if (own.equals(EpochEnd.NONE)) {
+            return failed(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "last fetched epoch %d is newer than %d, the leader epoch of %s"
+                            .formatted(last, leaderEpoch, replica.name()));
+        }
+        OffsetAndEpoch common = new OffsetAndEpoch(Math.min(own.offset(), end), own.leaderEpoch());
+        return common.leaderEpoch() < last || common.offset() < wanted.offset()
+                ? answer(ErrorCode.NONE, null, Optional.of(common))
+                : null;
     }
 
     /**

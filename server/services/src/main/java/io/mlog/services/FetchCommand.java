@@ -113,13 +113,25 @@ public record FetchCommand(
      *     first
      * @param currentLeaderEpoch leader epoch that the client knows, {@link #NO_EPOCH} to skip the
      *     check
+     * @param lastFetchedEpoch leader epoch of the client's record before {@code offset}, {@link
+     *     #NO_EPOCH} to skip the check for a divergence
      */
     public record PartitionFetch(
             TopicPartition partition,
             TopicId topicId,
             long offset,
             int maxBytes,
-            int currentLeaderEpoch) {
+            int currentLeaderEpoch,
+            int lastFetchedEpoch) {
+        public PartitionFetch(
+                TopicPartition partition,
+                TopicId topicId,
+                long offset,
+                int maxBytes,
+                int currentLeaderEpoch) {
+            this(partition, topicId, offset, maxBytes, currentLeaderEpoch, NO_EPOCH);
+        }
+
         /** A consumer's part, for any topic with that name. */
         public static PartitionFetch ofConsumer(
                 TopicPartition partition, long offset, int maxBytes, int currentLeaderEpoch) {

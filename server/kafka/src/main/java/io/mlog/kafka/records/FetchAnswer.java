@@ -356,6 +356,11 @@ final class FetchAnswer {
             entry.setAbortedTransactions(
                     result.aborted().stream().map(FetchAnswer::aborted).toList());
         }
+        if (result.divergence().isPresent()) {
+            entry.divergingEpoch()
+                    .setEpoch(result.divergence().get().leaderEpoch())
+                    .setEndOffset(result.divergence().get().offset());
+        }
         boolean staleLeader =
                 result.error() == ErrorCode.NOT_LEADER
                         || result.error() == ErrorCode.FENCED_LEADER_EPOCH;

@@ -14,7 +14,8 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer's request for one partition. */
-public record PartitionFetchRequest(Key key, long offset, int maxBytes, int leaderEpoch) {
+public record PartitionFetchRequest(
+        Key key, long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch) {
     /**
      * A partition as the client names it: by id from version 13 on, otherwise by name.
      *
@@ -59,7 +60,8 @@ public record PartitionFetchRequest(Key key, long offset, int maxBytes, int lead
                                 new Key(topic.topicId(), topic.topic(), partition.partition()),
                                 partition.fetchOffset(),
                                 Math.max(0, partition.partitionMaxBytes()),
-                                partition.currentLeaderEpoch()));
+                                partition.currentLeaderEpoch(),
+                                partition.lastFetchedEpoch()));
             }
         }
         return requests;
@@ -79,12 +81,13 @@ public record PartitionFetchRequest(Key key, long offset, int maxBytes, int lead
     boolean wantsSameAs(PartitionFetchRequest other) {
         return offset == other.offset
                 && maxBytes == other.maxBytes
-                && leaderEpoch == other.leaderEpoch;
+                && leaderEpoch == other.leaderEpoch
+                && lastFetchedEpoch == other.lastFetchedEpoch;
     }
 
     /** Shares the equal key of an earlier request, so that a session keeps only one. */
     PartitionFetchRequest withKeyOf(PartitionFetchRequest earlier) {
-        return new PartitionFetchRequest(earlier.key, offset, maxBytes, leaderEpoch);
+        return new PartitionFetchRequest(earlier.key, offset, maxBytes, leaderEpoch, lastFetchedEpoch);
     }
 
     /** The same request for the record service, for the topic that has this name now. */
@@ -94,6 +97,7 @@ public record PartitionFetchRequest(Key key, long offset, int maxBytes, int lead
                 TopicIds.of(key.topicId),
                 offset,
                 maxBytes,
-                leaderEpoch);
+                leaderEpoch,
+                lastFetchedEpoch);
     }
 }
