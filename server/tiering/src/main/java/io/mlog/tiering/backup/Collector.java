@@ -340,6 +340,9 @@ public final class Collector {
      */
     private void collect(TopicIdPartition partition, RemoteLog remote, int leaderEpoch, Sweep sweep)
             throws IOException {
+        if (isLinkedAgain(partition, remote)) {
+            return;
+        }
         requireNotAhead(partition, remote);
         References references = References.of(objects, partition, remote);
         String directory = Keys.directory(objects.cluster(), partition);
@@ -358,13 +361,23 @@ public final class Collector {
                         });
     }
 
+    /** Whether the horizon may have the remote log of a deleted topic that had the same ID. */
+    private boolean isLinkedAgain(TopicIdPartition partition, RemoteLog ofHorizon) {
+        MetadataImage now = log.image();
+        return now.links().topic(partition.topicId()).isPresent()
+                && isAhead(ofHorizon.version(), now.remote().of(partition).version());
+    }
+
+    private static boolean isAhead(RemoteLog.Version ofHorizon, RemoteLog.Version present) {
+        return !ofHorizon.equals(present) && ofHorizon.sequence() >= present.sequence();
+    }
+
     private void requireNotAhead(TopicIdPartition partition, RemoteLog ofHorizon)
             throws IOException {
         MetadataImage now = log.image();
         RemoteLog.Version present = now.remote().of(partition).version();
         if (now.topic(partition.topicId()).isPresent()
-                && !ofHorizon.version().equals(present)
-                && ofHorizon.version().sequence() >= present.sequence()) {
+                && isAhead(ofHorizon.version(), present)) {
             throw wentBack("the backup of the remote log of " + partition);
         }
     }
@@ -385,7 +398,13 @@ public final class Collector {
     }
 
     private Sweep sweep(TopicIdPartition partition, List<Claimant> others) {
-        return new Sweep(objects, objects.cluster(), partition, others, this::delete);
+        RelinkedObjects relinked = new RelinkedObjects(objects, log::image, partition);
+        int nameStart = Keys.directory(objects.cluster(), partition).length();
+        return new Sweep(objects, objects.cluster(), partition, others, key -> {
+            if (!relinked.contains(key.substring(nameStart))) {
+                delete(key);
+            }
+        });
     }
 
     private void delete(String key) throws IOException {
