@@ -1,6 +1,7 @@
 package io.mlog.partitions;
 
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.replication.LinkView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
@@ -74,7 +75,9 @@ record FollowerTruncation(
      * @throws MlogException when the disk fails, or when a damaged part would have to be read
      */
     void carryOut(ReplicaState replica) {
-        if (committedEnd != NO_LOSS) {
+        if (replica.link() instanceof LinkView.Truncating wanted) {
+            new LinkTruncation(replica, wanted).saveLocalTail(offset);
+        } else if (committedEnd != NO_LOSS) {
             keepLost(replica);
         }
         if (remoteEnd != null) {

@@ -9,6 +9,8 @@ package io.mlog.partitions;
  * @param copying whether the topic follows its source, and no truncation is pending
  * @param promotionOffset during a failover, the offset after the abort markers and the gap once
  *     they are committed; otherwise {@link #NOT_PROMOTED}
+ * @param copiedEndOffset the log end offset without the markers and the gap of a failover in
+ *     progress; the logs of the two clusters diverge there
  */
 public record LinkPosition(
         int leaderEpoch,
@@ -19,7 +21,8 @@ public record LinkPosition(
         long lastStableOffset,
         boolean enoughReplicas,
         boolean copying,
-        long promotionOffset) {
+        long promotionOffset,
+        long copiedEndOffset) {
 
     public static final long NOT_PROMOTED = -1;
 }

@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.core.replication.FollowerStatus;
 import io.mlog.core.replication.LeaderState;
 import io.mlog.core.replication.LinkView;
 import io.mlog.model.MlogException;
@@ -56,7 +57,8 @@ final class LinkedLeader {
                 replica.link() instanceof LinkView.Following,
                 hasFailoverGap() && replica.readableEnd() == end && !lacksGap()
                         ? end
-                        : LinkPosition.NOT_PROMOTED);
+                        : LinkPosition.NOT_PROMOTED,
+                copiedEnd());
     }
 
     // ---- copying
@@ -92,13 +94,15 @@ final class LinkedLeader {
     }
 
     private void noteGaps(ByteBuffer batches) {
+        long from = log.logEndOffset();
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
-            long from = BatchHeader.baseOffset(batches, at);
-            long to = BatchHeader.lastOffset(batches, at) + 1;
-            if (to - from >= RemoteLog.GAP_OFFSETS && to > sourceStart && GapBatch.is(batches, at)) {
-                unrecordedGap = new OffsetGap(from, to);
+            long end = BatchHeader.lastOffset(batches, at) + 1;
+            if (!GapBatch.is(batches, at)) {
+                from = end;
+            } else if (end - Math.max(from, sourceStart) >= RemoteLog.GAP_OFFSETS) {
+                unrecordedGap = new OffsetGap(from, end);
             }
         }
     }
@@ -160,13 +164,16 @@ final class LinkedLeader {
 
     /** The epochs of a failover contain only markers and the gap, which is the last batch. */
     private boolean hasFailoverGap() {
+        return log.logEndOffset() - copiedEnd() >= RemoteLog.GAP_OFFSETS;
+    }
+
+    private long copiedEnd() {
         if (!(replica.link() instanceof LinkView.Promoting promoting)
                 || log.latestEpoch() < promoting.firstEpoch()) {
-            return false;
+            return log.logEndOffset();
         }
         OffsetAndEpoch copied = log.endOffsetOfEpoch(promoting.firstEpoch() - 1);
-        long copiedEnd = copied.leaderEpoch() < 0 ? log.firstEpoch().offset() : copied.offset();
-        return log.logEndOffset() - copiedEnd >= RemoteLog.GAP_OFFSETS;
+        return copied.leaderEpoch() < 0 ? log.firstEpoch().offset() : copied.offset();
     }
 
     // ---- following the high watermark
@@ -179,6 +186,24 @@ final class LinkedLeader {
         if (gap != null && gap.to() <= highWatermark && lacksGap()) {
             commit(new RemoteChange.Skipped(replica.tiered().id(), leader.leaderEpoch(), gap));
         }
+        if (replica.link() instanceof LinkView.Truncating && untruncated().isEmpty()) {
+            commit(new RemoteChange.Truncated(replica.tiered().id(), leader.leaderEpoch()));
+        }
+    }
+
+    /**
+     * The followers for which a truncation waits (R16). Records that are copied again keep their
+     * epochs, so a replica that missed a reset to offset 0 would later seem to agree.
+     */
+    List<Integer> untruncated() {
+        if (!(replica.link() instanceof LinkView.Truncating wanted)) {
+            return List.of();
+        }
+        return leadership.followers(replica.nowMs()).stream()
+                .filter(follower -> follower.fetchOffset() < 0)
+                .map(FollowerStatus::brokerId)
+                .filter(id -> wanted.offset() == 0 || leadership.view().countsOn(id))
+                .toList();
     }
 
     /** Lag and record counts include a gap until the metadata has it. */

@@ -1,6 +1,7 @@
 package io.mlog.partitions;
 
 import io.mlog.core.replication.FollowerRules;
+import io.mlog.core.replication.LinkView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
@@ -97,6 +98,19 @@ public final class LinkedLog {
                 sourceEnd,
                 replica.log().endOffsetOfEpoch(sourceEnd.leaderEpoch()),
                 replica.tiered().startOffset());
+    }
+
+    /** Why this leader has not finished a truncation; empty if nothing is known to delay it. */
+    public Optional<String> truncationProblem() {
+        if (!(replica.link() instanceof LinkView.Truncating)) {
+            return Optional.empty();
+        }
+        if (replica.role() instanceof RebuildingLeader rebuilding) {
+            return Optional.of(rebuilding.problem()).filter(problem -> !problem.isEmpty());
+        }
+        return asLeader(LinkedLeader::untruncated)
+                .filter(brokers -> !brokers.isEmpty())
+                .map("the truncation waits for brokers %s; start them, or reassign their replicas"::formatted);
     }
 
     private MlogException invalid(String problem) {

@@ -185,7 +185,7 @@ public final class Partition implements FetchTarget {
     }
 
     private void lead(PartitionView view, @Nullable LeaderReplica former) {
-        if (replica.tiered().isBehind(replica.tiered().remote())) {
+        if (RebuildingLeader.isNeeded(replica)) {
             RebuildingLeader rebuilding = new RebuildingLeader(replica, view);
             stopLeading(former, rebuilding);
             replica.defer(rebuilding::begin);
@@ -436,10 +436,12 @@ public final class Partition implements FetchTarget {
         replica.lock();
         try {
             long stable = Math.min(highWatermark, lastStableOffset());
+            // A copied transaction has no coordinator in this cluster, but does not hang.
+            boolean listed = stable < highWatermark && !replica.link().isCopy();
             return Optional.of(
                     new PartitionStatus.Stability(
                             stable,
-                            stable == highWatermark || replica.isCutting()
+                            !listed || replica.isCutting()
                                     ? List.of()
                                     : replica.producers().inTransaction(TRANSACTIONS_SHOWN)));
         } finally {

@@ -139,10 +139,7 @@ public final class PartitionMaintenance implements FlushTarget {
                 dropped[0] =
                         replica.log()
                                 .deleteExpired(
-                                        new RetentionLimits(
-                                                now.retentionMs(),
-                                                now.retentionBytes(),
-                                                replica.highWatermark().value()),
+                                        totalRetention(now),
                                         nowMs,
                                         replica.context().timer().nowMs());
                 dropped[0] += localRetention.apply(nowMs);
@@ -161,6 +158,20 @@ public final class PartitionMaintenance implements FlushTarget {
         localRetention.checkStore();
         replica.log().unloadIdleSegments();
         return dropped[0];
+    }
+
+    /**
+     * A linked log keeps what its source keeps, and may be the only copy if the source is lost. Old
+     * segments are still closed, so that the source's log start offset can drop them.
+     */
+    private RetentionLimits totalRetention(PartitionSettings settings) {
+        long highWatermark = replica.highWatermark().value();
+        return new RetentionLimits(
+                settings.retentionMs(),
+                settings.retentionBytes(),
+                highWatermark,
+                replica.link().isCopy() ? 0 : highWatermark,
+                false);
     }
 
     /**

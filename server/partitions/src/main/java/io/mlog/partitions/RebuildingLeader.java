@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
@@ -15,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The role of an elected replica whose log is behind the remote store (R14). It serves nothing, and
  * replaces its log by the end of the remote log, or by all of a backup. It then asks for the next
- * leader epoch, in which it leads. Guarded by the partition's lock, which is not held while the log
+ * leader epoch, in which it leads. A truncation for a cluster link takes the same steps (R16).
+ * Guarded by the partition's lock, which is not held while the log
  * changes.
  */
 final class RebuildingLeader implements Role {
@@ -28,6 +30,9 @@ final class RebuildingLeader implements Role {
     private boolean cutting;
     private volatile String problem = "";
 
+    /** Where the local tail is to be saved from, once the remote tail is saved; -1 until then. */
+    private volatile long unsavedOffset = -1;
+
     /** Ends the work of a role that was replaced. */
     private static final class Replaced extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -39,9 +44,16 @@ final class RebuildingLeader implements Role {
         this.cutEnded = replica.newCondition();
     }
 
+    /** Whether an elected replica must take this role before it leads. */
+    static boolean isNeeded(ReplicaState replica) {
+        return replica.tiered().isBehind(replica.tiered().remote())
+                || (replica.link() instanceof LinkView.Truncating wanted
+                        && new LinkTruncation(replica, wanted).isDue());
+    }
+
     @Override
     public String toString() {
-        return "is rebuilt from the remote store to lead after epoch " + leaderEpoch();
+        return "is " + work() + " to lead after epoch " + leaderEpoch();
     }
 
     @Override
@@ -83,7 +95,10 @@ final class RebuildingLeader implements Role {
             return;
         }
         try {
-            if (replica.tiered().isBehind(remote)) {
+            if (view.link() instanceof LinkView.Truncating wanted
+                    && new LinkTruncation(replica, wanted).isDue()) {
+                truncate(new LinkTruncation(replica, wanted));
+            } else if (replica.tiered().isBehind(replica.tiered().remote())) {
                 rebuild(remote);
             }
             problem = "";
@@ -97,6 +112,24 @@ final class RebuildingLeader implements Role {
         } catch (IOException | MlogException failure) {
             failed(failure);
         }
+    }
+
+    /** The controller removes the remote log when it grants the next epoch. */
+    private void truncate(LinkTruncation truncation) throws IOException {
+        if (unsavedOffset < 0) {
+            unsavedOffset = truncation.saveRemoteTail();
+        }
+        // A long copy must not delay a change of the role, after which nothing is truncated here.
+        truncation.saveLocalTail(unsavedOffset);
+        unsavedOffset = Long.MAX_VALUE;
+        change(truncation::truncate);
+    }
+
+    /** What happens to the log, for messages. Any thread. */
+    String work() {
+        return view.link() instanceof LinkView.Truncating wanted
+                ? "truncated for link '%s'".formatted(wanted.link())
+                : "rebuilt from the remote store";
     }
 
     private void rebuild(RemoteLog remote) throws IOException {
@@ -185,12 +218,12 @@ final class RebuildingLeader implements Role {
         }
         if (problem.isEmpty()) {
             LOG.warn(
-                    "{} cannot be served until its log is rebuilt from the remote store (will retry): {}",
+                    "{} cannot be served until its log is {} (will retry): {}",
                     replica.name(),
+                    work(),
                     failure.getMessage());
         }
-        problem =
-                "the leader's log cannot be rebuilt from the remote store: " + failure.getMessage();
+        problem = "the leader's log cannot be %s: %s".formatted(work(), failure.getMessage());
         later();
     }
 

@@ -339,7 +339,7 @@ final class ReplicaState {
                             "the leader is broker " + context.self().brokerId();
                     case FollowerReplica follower -> "the leader is broker " + follower.leaderId();
                     case LeaderlessReplica leaderless -> "there is no leader";
-                    case RebuildingLeader _ -> "it first rebuilds its log from the remote store";
+                    case RebuildingLeader rebuilding -> "its log is first " + rebuilding.work();
                 };
         return "this broker is not the leader of %s: %s in leader epoch %d"
                 .formatted(name, who, now.leaderEpoch());

@@ -88,12 +88,13 @@ public final class TieredLog {
     }
 
     public TierPolicy policy() {
-        return tier().policy(replica.name().topic(), replica.settings().topic());
+        TierPolicy policy = tier().policy(replica.name().topic(), replica.settings().topic());
+        return replica.link().isCopy() ? policy.retaining() : policy;
     }
 
     /** Whether the partition uploads records, or has done so. */
     public boolean isInUse() {
-        return !remote().equals(RemoteLog.NONE) || policy().uploads();
+        return remote().isUsed() || policy().uploads();
     }
 
     /** The log start offset: the first offset that can be read, from either log. */

@@ -28,6 +28,9 @@ final class FakeRemoteTier implements RemoteTier {
     /** The store has lost the objects from this offset on. */
     long missingFrom = Long.MAX_VALUE;
 
+    /** The metadata changes that leaders have requested. */
+    final List<RemoteChange> changes = new ArrayList<>();
+
     /** Adds the leader's batches below {@code endOffset}. */
     void upload(Node leader, long endOffset) {
         for (long next = remote.end(); next < endOffset; next = remote.end()) {
@@ -70,9 +73,14 @@ final class FakeRemoteTier implements RemoteTier {
         return TierPolicy.of(topic, settings, true, "", 1000);
     }
 
-    /** Never completes: the test applies the next leader epoch. */
+    /** Applies only gaps. The rest never completes: the test applies the next leader epoch. */
     @Override
     public CompletableFuture<Void> commit(RemoteChange change) {
+        changes.add(change);
+        if (change instanceof RemoteChange.Skipped skipped) {
+            remote = remote.skipping(skipped.gap());
+            return CompletableFuture.completedFuture(null);
+        }
         return new CompletableFuture<>();
     }
 

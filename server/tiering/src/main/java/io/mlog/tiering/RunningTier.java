@@ -45,7 +45,7 @@ final class RunningTier {
     private final TieringSettings settings;
     private final StoreChecks checks;
     private final RemotePointers pointers;
-    private final ChunkCache cache;
+    final ChunkCache cache;
     private final Uploader uploader;
     final Collector collector;
     private final AtomicBoolean hurried = new AtomicBoolean();

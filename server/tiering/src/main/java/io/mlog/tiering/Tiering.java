@@ -68,9 +68,11 @@ public final class Tiering implements Feature, RemoteTier {
     @Override
     public void published(MetadataImage image) {
         pointers.follow(image);
-        if (running == null
-                && !image.clusterId().isEmpty()
-                && (settings.hasStore() || !image.remote().logs().isEmpty())) {
+        RunningTier present = running;
+        if (present != null) {
+            present.cache.discardTruncated(partition -> pointers.of(partition).end());
+        } else if (!image.clusterId().isEmpty()
+                && (settings.hasStore() || image.remote().isUsed())) {
             var _ = running();
         }
     }

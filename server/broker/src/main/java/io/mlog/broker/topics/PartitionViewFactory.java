@@ -46,7 +46,8 @@ final class PartitionViewFactory {
                 partition.isr(),
                 partition.eligible(),
                 topic.minInsyncReplicas(partition.replicationFactor()),
-                boots);
+                boots,
+                image.links().view(topic.id(), partition.partition()));
     }
 
     private boolean isFencedLeader(MetadataImage image, PartitionImage partition) {

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.LinkedTopicChanged;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -31,12 +32,14 @@ final class LinkTransitions {
     private final TopicImage topic;
     private final LinkedTopic linked;
     private final Optional<String> fencedBy;
+    private final RemoteImage remote;
 
     LinkTransitions(MetadataImage image, TopicId id) {
         TopicImage found = LinkedTopicDecider.existing(image, id);
         topic = found;
         linked = image.links().topic(id).orElseThrow(() -> rejection("topic '%s' does not belong to a link".formatted(found.name())));
         fencedBy = image.links().fencedBy(id);
+        remote = image.remote();
     }
 
     List<MetadataRecord> decide(LinkStep.Transition step) {
@@ -87,7 +90,7 @@ final class LinkTransitions {
         stopped.keySet().removeAll(step.partitions().keySet());
         // Some replicas may have applied a pending truncation, so a second one can only extend it.
         Map<Integer, LinkedTopic.Truncation> truncations = new HashMap<>(linked.truncations());
-        step.partitions().forEach((index, truncation) -> truncations.merge(index, truncation,
+        step.partitions().forEach((index, truncation) -> truncations.merge(index, RemoteDecider.widen(truncation, topic, remote.of(topic.id(), index)),
                 (a, b) -> new LinkedTopic.Truncation(Math.min(a.offset(), b.offset()), Math.min(a.saveFrom(), b.saveFrom()))));
         return linked.withStopped(stopped).withTruncations(truncations);
     }

@@ -39,7 +39,7 @@ public record RecoveryPlan(
                         before.nextProducerId() + SKIPPED_PRODUCER_IDS));
         records.add(new MetadataRecord.SchemaIdsChanged(before.schemaIds().afterLoss()));
         StoreIdentity store = before.remote().identity();
-        if (!store.isRecorded() && !before.remote().logs().isEmpty()) {
+        if (!store.isRecorded() && before.remote().isUsed()) {
             // Without history marks, topics that only the lost voters knew would look deleted.
             records.add(new MetadataRecord.StoreIdentityChanged(store.asContested()));
         }

@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataCommand.SetStoreIdentity;
+import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
@@ -14,13 +15,16 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -43,6 +47,7 @@ final class RemoteDecider {
         LevelDecider.require(image, MetadataLevel.TIERED_STORAGE);
         Map<TopicIdPartition, RemoteLog> changed = new HashMap<>();
         Set<TopicIdPartition> rebuilt = new HashSet<>();
+        Map<TopicId, Set<Integer>> truncated = new LinkedHashMap<>();
         List<MetadataRecord> records = new ArrayList<>();
         for (RemoteChange change : command.changes()) {
             TopicIdPartition partition = change.partition();
@@ -50,7 +55,13 @@ final class RemoteDecider {
             if (!isOfLeader(image, change) || rebuilt.contains(partition)) {
                 continue;
             }
-            if (change instanceof RemoteChange.Rebuilt) {
+            boolean endsTruncation =
+                    change instanceof RemoteChange.Truncated
+                            && truncation(image, partition).isPresent();
+            if (endsTruncation) {
+                truncated.computeIfAbsent(partition.topicId(), _ -> new HashSet<>()).add(partition.partition());
+            }
+            if (endsTruncation || change instanceof RemoteChange.Rebuilt) {
                 rebuilt.add(partition);
                 records.add(nextEpoch(image, partition));
             }
@@ -60,7 +71,33 @@ final class RemoteDecider {
                 records.add(new RemoteLogChanged(partition, next));
             }
         }
+        truncated.forEach((topic, done) -> records.add(withoutTruncations(image, topic, done)));
         return Decision.accept(records);
+    }
+
+    /**
+     * Extends a truncation to the whole log if its tail may have left traces before it (R16):
+     * compaction removes replaced keys, and objects record the outcomes of transactions.
+     */
+    static LinkedTopic.Truncation widen(LinkedTopic.Truncation wanted, TopicImage topic, RemoteLog remote) {
+        return isCompacted(topic.configs()) || !remote.isEmpty() || remote.end() > wanted.offset()
+                ? new LinkedTopic.Truncation(0, wanted.saveFrom())
+                : wanted;
+    }
+
+    /** The offset of the partition's pending truncation. */
+    private static Optional<Long> truncation(MetadataImage image, TopicIdPartition id) {
+        return image.links()
+                .topic(id.topicId())
+                .map(topic -> topic.truncations().get(id.partition()))
+                .map(LinkedTopic.Truncation::offset);
+    }
+
+    private static MetadataRecord withoutTruncations(MetadataImage image, TopicId id, Set<Integer> done) {
+        LinkedTopic topic = image.links().topic(id).orElseThrow();
+        Map<Integer, LinkedTopic.Truncation> pending = new HashMap<>(topic.truncations());
+        pending.keySet().removeAll(done);
+        return new MetadataRecord.LinkedTopicChanged(topic.withTruncations(pending));
     }
 
     private static boolean isOfLeader(MetadataImage image, RemoteChange change) {
@@ -84,7 +121,14 @@ final class RemoteDecider {
 
     private static RemoteLog after(MetadataImage image, RemoteLog present, RemoteChange change) {
         return switch (change) {
-            case RemoteChange.Rebuilt _ -> present;
+            case RemoteChange.Rebuilt _ ->
+                    truncation(image, change.partition()).equals(Optional.of(0L))
+                            ? present.reset()
+                            : present;
+            case RemoteChange.Truncated _ -> {
+                long end = truncation(image, change.partition()).orElse(Long.MAX_VALUE);
+                yield present.withGaps(present.gaps().stream().filter(gap -> gap.to() <= end).toList());
+            }
             case RemoteChange.Released _ -> {
                 LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
                 TopicImage topic = image.topic(change.partition().topicId()).orElseThrow();

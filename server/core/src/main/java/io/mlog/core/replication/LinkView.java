@@ -35,6 +35,11 @@ public sealed interface LinkView {
      */
     record Fenced(String destination) implements LinkView {}
 
+    /** Whether the log is an unpromoted copy, whose retention and transactions are the source's. */
+    default boolean isCopy() {
+        return followsSource() || this instanceof Promoting;
+    }
+
     /** Whether the source decides what the log contains. */
     default boolean followsSource() {
         return this instanceof Following || this instanceof Truncating;

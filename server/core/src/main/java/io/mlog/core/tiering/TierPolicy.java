@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param keptLocally whether the local log stays complete, so that the store is only its backup
  * @param uploadMs the age by which a committed record is uploaded, unless the topic delays uploads
  * @param objectBytes the size of a full object
+ * @param retains whether total retention is suspended, as it is for a linked topic
  */
 public record TierPolicy(
-        TopicSettings topic, boolean uploads, boolean keptLocally, long uploadMs, int objectBytes) {
+        TopicSettings topic, boolean uploads, boolean keptLocally, long uploadMs, int objectBytes, boolean retains) {
 
     /** The size of a full object on a broker. Objects of this size need no multipart upload. */
     public static final int OBJECT_BYTES = 64 << 20;
@@ -44,11 +45,16 @@ public record TierPolicy(
                 hasStore && wanted,
                 isKeptLocally(name, topic),
                 isState ? Math.min(uploadMs, STATE_UPLOAD_MS) : uploadMs,
-                OBJECT_BYTES);
+                OBJECT_BYTES,
+                false);
     }
 
     public TierPolicy withObjectBytes(int bytes) {
-        return new TierPolicy(topic, uploads, keptLocally, uploadMs, bytes);
+        return new TierPolicy(topic, uploads, keptLocally, uploadMs, bytes, retains);
+    }
+
+    public TierPolicy retaining() {
+        return new TierPolicy(topic, uploads, keptLocally, uploadMs, objectBytes, true);
     }
 
     /** Whether a remote log may remain only for the replicas that lack its records. */
@@ -80,7 +86,7 @@ public record TierPolicy(
 
     /** A backup follows the start of its local log instead. */
     private boolean expires() {
-        return topic.delete() && !keptLocally;
+        return topic.delete() && !keptLocally && !retains;
     }
 
     /**

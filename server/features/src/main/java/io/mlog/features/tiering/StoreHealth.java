@@ -34,7 +34,7 @@ final class StoreHealth implements Feature {
         MetadataImage image = broker.log().image();
         String node = broker.config().node().nodeId();
         RemoteStoreStatus store = status();
-        boolean hasUploaded = !image.remote().logs().isEmpty();
+        boolean hasUploaded = image.remote().isUsed();
         List<String> tiered =
                 image.topicsByName().values().stream()
                         .filter(topic -> TopicConfigs.enablesTiering(topic.configs()))

@@ -6,8 +6,10 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.log.PartitionLog.Download;
 import io.mlog.storage.segment.LogContext;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
@@ -34,9 +36,40 @@ final class KeptCopy {
      * @return the file
      */
     Path make(long from, long end) throws IOException {
+        return write(from, file -> copy(from, end, file));
+    }
+
+    /** The same for batches that the log does not have. */
+    Path make(long from, Download download) throws IOException {
+        return write(from, file -> {
+            try {
+                download.into(batches -> append(batches, from, file));
+            } catch (UncheckedIOException failure) {
+                throw failure.getCause();
+            }
+        });
+    }
+
+    private static void append(ByteBuffer batches, long from, StoreFile file) {
+        int at = batches.position();
+        while (at < batches.limit() && BatchHeader.lastOffset(batches, at) < from) {
+            at += BatchHeader.sizeBytes(batches, at);
+        }
+        try {
+            file.write(batches.position(at), file.size());
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private interface Content {
+        void writeTo(StoreFile file) throws IOException;
+    }
+
+    private Path write(long from, Content content) throws IOException {
         Path path = context.files(from).unusedCutFile(context.store());
         try (StoreFile file = context.store().open(path, FileStore.Open.CREATE)) {
-            copy(from, end, file);
+            content.writeTo(file);
             file.force();
         } catch (IOException | MlogException failure) {
             context.store().delete(path);

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -214,6 +215,20 @@ public final class PartitionLog {
         } catch (IOException e) {
             throw log.health().fail("saving a copy of the records to be truncated failed", e);
         }
+    }
+
+    /** Passes whole batches to {@code sink}, in order and in pieces. Blocks. */
+    public interface Download {
+        void into(Consumer<ByteBuffer> sink) throws IOException;
+    }
+
+    /**
+     * As {@link #keepCopyFrom}, for records in the remote store. Any thread; a failure leaves the
+     * log online.
+     */
+    public Path keepCopyOf(long offset, Download download) throws IOException {
+        log.health().check();
+        return new KeptCopy(log.context(), reader).make(offset, download);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,6 +177,20 @@ public final class ChunkCache {
         brokenEntries += entry.broken ? 0 : 1;
         entry.broken = true;
         unlist(entry);
+    }
+
+    /**
+     * Discards the chunks of each partition whose remote log no longer reaches them. A cluster link
+     * can copy other records to the same offsets, also after the topic was deleted.
+     */
+    public synchronized void discardTruncated(ToLongFunction<TopicIdPartition> remoteEnd) {
+        List<Entry> stale = new ArrayList<>();
+        byOffset.forEach((partition, chunks) -> {
+            if (chunks.lastEntry().getValue().chunk.end() > remoteEnd.applyAsLong(partition)) {
+                stale.addAll(chunks.values());
+            }
+        });
+        stale.forEach(this::discard);
     }
 
     /**

@@ -24,6 +24,7 @@ final class RemoteFields {
     private static final int RELEASED = 3;
     private static final int BACKLOG_BYTES = 3 * Long.BYTES + Integer.BYTES;
     private static final int SKIPPED = 4;
+    private static final int TRUNCATED = 5;
 
     /** No start offset has this value. It precedes the gaps of a log, from metadata version 11. */
     private static final long GAPS = -1;
@@ -121,6 +122,10 @@ final class RemoteFields {
                             out.putInt(skipped.leaderEpoch());
                             put(skipped.gap(), out);
                         }
+                        case RemoteChange.Truncated truncated -> {
+                            out.putByte(TRUNCATED);
+                            out.putInt(truncated.leaderEpoch());
+                        }
                         case RemoteChange.Rebuilt rebuilt -> {
                             out.putByte(REBUILT);
                             out.putInt(rebuilt.leaderEpoch());
@@ -141,6 +146,7 @@ final class RemoteFields {
             case UPLOADED -> new RemoteChange.Uploaded(partition, takeLog(in));
             case RELEASED -> new RemoteChange.Released(partition, in.takeInt());
             case SKIPPED -> new RemoteChange.Skipped(partition, in.takeInt(), takeGap(in));
+            case TRUNCATED -> new RemoteChange.Truncated(partition, in.takeInt());
             case REBUILT -> new RemoteChange.Rebuilt(partition, in.takeInt());
             default -> throw in.damaged("an unknown change of a remote log " + kind);
         };

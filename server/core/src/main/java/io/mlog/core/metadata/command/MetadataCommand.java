@@ -342,7 +342,8 @@ public sealed interface MetadataCommand {
 
         /**
          * The leader has rebuilt its log from the store. It serves the partition from the next
-         * leader epoch on, which also makes coordinators load the log.
+         * leader epoch on, which also makes coordinators load the log. If a link copies the
+         * partition again from offset 0, this removes the remote log.
          */
         record Rebuilt(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
 
@@ -351,9 +352,15 @@ public sealed interface MetadataCommand {
          */
         record Released(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
 
-        /** A restore has skipped offsets without recording them. From metadata version 11. */
+        /** A restore or a failover has skipped these offsets. From metadata version 11. */
         record Skipped(TopicIdPartition partition, int leaderEpoch, OffsetGap gap)
                 implements RemoteChange {}
+
+        /**
+         * The replicas have carried out the truncation of a linked partition, so that copying
+         * continues in the next leader epoch. From metadata version 11.
+         */
+        record Truncated(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
     }
 
     /**

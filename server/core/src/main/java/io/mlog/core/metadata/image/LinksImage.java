@@ -1,6 +1,7 @@
 package io.mlog.core.metadata.image;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.replication.LinkView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -74,6 +75,30 @@ public record LinksImage(
     /** The ID of the cluster that has fenced the topic. */
     public Optional<String> fencedBy(TopicId id) {
         return Optional.ofNullable(fences.get(id));
+    }
+
+    /** What the links and fences mean for the replicas of a partition. */
+    public LinkView view(TopicId id, int partition) {
+        LinkedTopic topic = topics.get(id);
+        if (topic == null) {
+            return fenceOf(id);
+        }
+        LinkedTopic.Truncation truncation = topic.truncations().get(partition);
+        return switch (topic.state()) {
+            case FOLLOWING ->
+                    truncation == null
+                            ? new LinkView.Following(topic.link())
+                            : new LinkView.Truncating(
+                                    topic.link(), truncation.offset(), truncation.saveFrom());
+            case PROMOTING -> new LinkView.Promoting(topic.link(), topic.promotionEpoch());
+            case PROMOTED -> fenceOf(id);
+            case FENCED -> new LinkView.Fenced("the source of link '%s'".formatted(topic.link()));
+        };
+    }
+
+    private LinkView fenceOf(TopicId id) {
+        String cluster = fences.get(id);
+        return cluster == null ? LinkView.WRITABLE : new LinkView.Fenced("cluster " + cluster);
     }
 
     /** Whether neither a link nor a fence keeps clients from writing to the topic. */

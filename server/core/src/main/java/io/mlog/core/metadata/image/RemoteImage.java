@@ -32,6 +32,12 @@ public record RemoteImage(
         this(logs, Optional.empty(), StoreIdentity.NONE, Map.of());
     }
 
+    /** Whether any partition has used the store. */
+    public boolean isUsed() {
+        return logs.values().stream()
+                .anyMatch(topic -> topic.values().stream().anyMatch(RemoteLog::isUsed));
+    }
+
     /** Whether a restore has begun and not finished. */
     public boolean isRestoring() {
         return restore.isPresent() && !restore.get().finished();

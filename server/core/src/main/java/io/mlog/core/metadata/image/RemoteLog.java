@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The part of a partition that is in the remote store: a pointer of bounded size to the manifest
  * that lists its objects. The start never falls, and the end only when tiering is disabled for the
- * topic.
+ * topic, unless a cluster link copies the partition again.
  *
  * @param start the first offset that is not deleted; also applies to the local logs
  * @param end the first offset that is not uploaded, at least {@code start}
@@ -18,7 +18,7 @@ import java.util.List;
  * @param maxTimestampMs no uploaded record has a larger timestamp
  * @param uploadedMs time of the last upload, in ms since the epoch
  * @param oldest lets retention decide without reading the manifest
- * @param gaps the offsets that restores have skipped, in ascending order. They outlive the objects,
+ * @param gaps the offsets that restores and failovers have skipped, in ascending order. They outlive the objects,
  *     because local logs and committed offsets may still span them. From metadata version 11.
  */
 public record RemoteLog(
@@ -87,6 +87,11 @@ public record RemoteLog(
         return start >= end;
     }
 
+    /** False if it only lists gaps, as after a failover in a cluster without a remote store. */
+    public boolean isUsed() {
+        return end > 0 || version.sequence > 0;
+    }
+
     public boolean hasManifest() {
         return version.leaderEpoch >= 0;
     }
@@ -128,6 +133,13 @@ public record RemoteLog(
         all.add(new OffsetGap(from, to));
         all.sort(Comparator.comparingLong(OffsetGap::from));
         return withGaps(all.subList(Math.max(0, all.size() - MAX_GAPS), all.size()));
+    }
+
+    /** Without any record or gap, for a log that starts again at offset 0. */
+    public RemoteLog reset() {
+        return isUsed()
+                ? new RemoteLog(0, 0, -1, 0, -1, 0, cleared().version, Oldest.NONE)
+                : NONE;
     }
 
     /**
