@@ -3,11 +3,15 @@ package io.mlog.broker.topics;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.FromImage;
+import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.LinkedTopic;
+import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * its first record. The division of that sum and the other constants are not measured.
  *
  * @param topicBytes topics and partitions, which every broker holds
- * @param configBytes configs, ACLs, users and quotas, which every broker holds
+ * @param configBytes configs, ACLs, users, quotas and links, which every broker holds
  * @param replicaBytes the replicas of each broker that has any, each with one segment
  */
 record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> replicaBytes) {
@@ -38,6 +42,8 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     private static final int ACL_BYTES = 400;
     private static final int CREDENTIAL_BYTES = 600;
     private static final int QUOTA_BYTES = 400;
+    private static final int LINKED_TOPIC_BYTES = 200;
+    private static final int OFFSET_BYTES = 20;
 
     /** Gives the footprints of images, each at the cost of its difference from the last one. */
     static FromImage<MetadataFootprint> tracked() {
@@ -67,7 +73,26 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
         if (!from.configs().equals(to.configs())) {
             configs += ownersBytes(to) - ownersBytes(from);
         }
+        if (!from.links().equals(to.links())) {
+            configs += linkBytes(to.links()) - linkBytes(from.links());
+        }
         return new MetadataFootprint(topics, configs, replicas);
+    }
+
+    private static long linkBytes(LinksImage links) {
+        long bytes = (long) CONFIG_BYTES * (links.fences().size() + links.deletedTopics().size());
+        for (Link link : links.all()) {
+            bytes += accessBytes(links.copiedBy(link.name()));
+            bytes += Stream.concat(link.texts(), links.movedGroupsOf(link.name()).stream())
+                    .mapToLong(text -> CONFIG_BYTES + textBytes(text)).sum();
+        }
+        for (LinkedTopic topic : links.topics().values()) {
+            bytes += LINKED_TOPIC_BYTES + (long) OFFSET_BYTES * topic.cutoverOffsets().size();
+            for (LinkedTopic.Stop stop : topic.stopped().values()) {
+                bytes += CONFIG_BYTES + textBytes(stop.message());
+            }
+        }
+        return bytes;
     }
 
     private static long sharedBytes(@Nullable TopicImage topic) {

@@ -124,6 +124,7 @@ public final class PartitionAdmission implements CommandAdmission {
                     "the reassignment";
             case MetadataCommand.Restore _ -> "the restored topics";
             case MetadataCommand.ChangeAccess _ -> "the change of users, ACLs or quotas";
+            case MetadataCommand.ChangeLink _ -> "the link or what it copies";
             default -> "the config change";
         };
     }

@@ -3,7 +3,8 @@ package io.mlog.broker.topics;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
-import io.mlog.core.metadata.image.RestoreState;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.services.ProducerIdentity;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public final class ProducerIds {
     public CompletableFuture<ProducerIdentity> next() {
         CompletableFuture<Void> reservation;
         synchronized (this) {
-            if (next < end && next >= firstUnused()) {
+            if (next < end && next >= ProducerIdRange.firstUsable(log.image())) {
                 return CompletableFuture.completedFuture(new ProducerIdentity(next++, (short) 0));
             }
             reservation = reserving == null ? reserve() : reserving;
@@ -37,16 +38,12 @@ public final class ProducerIds {
         return reservation.thenCompose(reserved -> next());
     }
 
-    /** A block that was reserved before a restore has the IDs of the source's producers. */
-    private long firstUnused() {
-        return log.image().remote().restore().map(RestoreState::firstProducerId).orElse(0L);
-    }
-
     /** Starts the one reservation that all waiting callers share; the monitor is held. */
     private CompletableFuture<Void> reserve() {
         CompletableFuture<Void> started = new CompletableFuture<>();
         reserving = started;
-        log.submit(new MetadataCommand.AllocateProducerIds(BLOCK))
+        boolean ownRange = log.image().level() >= MetadataLevel.LINKS;
+        log.submit(new MetadataCommand.AllocateProducerIds(BLOCK, ownRange))
                 .whenComplete((result, failure) -> reserved(started, result, failure));
         return started;
     }

@@ -43,7 +43,7 @@ final class LinkedTopicDecider {
             return List.of();
         }
         InternalTopics.refuse(step.name(), "a link cannot copy it");
-        List<MetadataRecord> records = startingAbove(step.sourceEpoch(),
+        List<MetadataRecord> records = startingAbove(image, step.sourceEpoch(),
                 TopicDecider.create(RestoreDecider.unlessRestoring(image),
                         new MetadataCommand.CreateTopic(step.name(), step.topic(), step.partitions(), MetadataCommand.DEFAULT, List.of(), step.configs())));
         records.add(new LinkedTopicChanged(LinkedTopic.following(step.topic(), link)));
@@ -124,7 +124,7 @@ final class LinkedTopicDecider {
         return switch (step) {
             case LinkStep.AddPartitions add -> add.total() <= topic.partitions().size()
                     ? List.of()
-                    : startingAbove(add.sourceEpoch(), TopicDecider.addPartitions(image, new MetadataCommand.CreatePartitions(topic.name(), add.total(), List.of())));
+                    : startingAbove(image, add.sourceEpoch(), TopicDecider.addPartitions(image, new MetadataCommand.CreatePartitions(topic.name(), add.total(), List.of())));
             case LinkStep.SetConfigs set -> {
                 Map<String, String> configs = new HashMap<>(topic.configs());
                 configs.putAll(set.configs());
@@ -222,11 +222,12 @@ final class LinkedTopicDecider {
                 partition.partitionEpoch() + 1);
     }
 
-    private static List<MetadataRecord> startingAbove(int sourceEpoch, Decision creation) {
+    private static List<MetadataRecord> startingAbove(MetadataImage image, int sourceEpoch, Decision creation) {
+        int first = image.links().firstEpoch();
         List<MetadataRecord> records = new ArrayList<>(creation.orThrow());
         for (MetadataRecord record : creation.orThrow()) {
             if (record instanceof MetadataRecord.PartitionCreated(var topic, var partition)) {
-                records.add(new MetadataRecord.LeaderChange(new TopicPartition(topic, partition.partition()), partition.leader(), above(sourceEpoch), partition.partitionEpoch()));
+                records.add(new MetadataRecord.LeaderChange(new TopicPartition(topic, partition.partition()), partition.leader(), Math.max(first, above(sourceEpoch)), first));
             }
         }
         return records;

@@ -9,6 +9,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.RestoreChanged;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
@@ -90,9 +91,10 @@ final class RestoreDecider {
                 records.add(new MetadataRecord.TopicDeleted(topic.name(), topic.id()));
             }
         }
+        long firstProducerId = ProducerIdRange.afterRestore(image, begin.nextProducerId());
         records.add(
                 new MetadataRecord.ProducerIdsAllocated(
-                        Math.max(image.nextProducerId(), begin.nextProducerId())));
+                        Math.max(image.nextProducerId(), firstProducerId)));
         records.add(
                 new RestoreChanged(
                         new RestoreState(
@@ -100,7 +102,7 @@ final class RestoreDecider {
                                 command.backupIndex(),
                                 begin.backupTimeMs(),
                                 begin.ancestors(),
-                                begin.nextProducerId(),
+                                firstProducerId,
                                 false,
                                 false)));
         return List.copyOf(records);

@@ -20,6 +20,7 @@ final class IdleIds {
 
     private PackedTable packed = new PackedTable(0);
     private long baseMs;
+    private long baseProducerId;
     private long latestMs;
 
     /** No id was updated more than this long before an id that precedes it. */
@@ -43,6 +44,7 @@ final class IdleIds {
     void put(Transaction idle) {
         if (packed.size() == 0) {
             baseMs = idle.updatedMs();
+            baseProducerId = idle.producerId();
             latestMs = baseMs;
             disorderMs = 0;
             packed = new PackedTable(baseMs);
@@ -92,7 +94,7 @@ final class IdleIds {
     private Packer pack(Transaction idle) {
         return new Packer(40)
                 .signed(idle.updatedMs() - baseMs)
-                .signed(idle.producerId())
+                .signed(idle.producerId() - baseProducerId)
                 .signed(idle.epoch())
                 .signed(idle.timeoutMs())
                 .oneByte(idle.state().ordinal() * VERSIONS.length + idle.version().ordinal())
@@ -108,7 +110,7 @@ final class IdleIds {
 
     private Transaction unpack(String id, Unpacker in) {
         long updatedMs = baseMs + in.signed();
-        long producerId = in.signed();
+        long producerId = baseProducerId + in.signed();
         short epoch = (short) in.signed();
         int timeoutMs = (int) in.signed();
         int stateAndVersion = in.oneByte();

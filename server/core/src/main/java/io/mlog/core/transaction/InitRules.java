@@ -53,7 +53,9 @@ final class InitRules {
             int timeoutMs,
             SpareProducerId spare,
             long nowMs) {
-        if (current.isExhausted()) {
+        // A producer that names its epoch keeps its ID, because its request must be repeatable.
+        boolean renews = askedEpoch == Transaction.NONE && spare.isRetired(current.producerId());
+        if (current.isExhausted() || renews) {
             return spare.spend(fresh ->
                     Step.Write.of(
                             current.initialized(fresh, (short) 0, askedEpoch, timeoutMs, nowMs)));

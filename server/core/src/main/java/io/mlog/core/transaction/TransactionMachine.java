@@ -42,6 +42,11 @@ public final class TransactionMachine {
         spare.supply(freshProducerId);
     }
 
+    /** A transactional id with a lower producer ID gets a new one when its next producer starts. */
+    public void retireProducerIdsBelow(long producerId) {
+        spare.retireBelow(producerId);
+    }
+
     /** Sets the heap that ids and transactions may take; until then there is no limit. */
     public void limitMemory(long bytes) {
         memory = new TransactionMemory(bytes);

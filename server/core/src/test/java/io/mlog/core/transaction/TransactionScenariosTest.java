@@ -185,4 +185,16 @@ final class TransactionScenariosTest {
         assertThatThrownBy(() -> open.machine.committed(ID))
                 .hasMessage("'copy' has no pending record");
     }
+
+    @Test
+    void aRetiredProducerIdIsReplacedWhenItsProducerRestarts() {
+        Coordinator linked = Coordinator.in(TransactionState.COMPLETE_COMMIT, 5);
+        linked.machine.supply(8);
+        linked.machine.retireProducerIdsBelow(100);
+
+        assertThat(linked.commit(linked.init(7, 5))).isEqualTo("EMPTY 7/6 > 7/6");
+        assertThat(linked.commit(linked.init(Coordinator.ID))).isEqualTo("EMPTY 100/0 > 100/0");
+        assertThat(linked.commit(linked.init(7, 6))).isEqualTo("PRODUCER_FENCED");
+        assertThat(linked.commit(linked.init(Coordinator.ID))).isEqualTo("EMPTY 100/1 > 100/1");
+    }
 }

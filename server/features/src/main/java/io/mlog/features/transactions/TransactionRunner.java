@@ -1,6 +1,7 @@
 package io.mlog.features.transactions;
 
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.core.transaction.Step;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionMachine;
@@ -193,6 +194,7 @@ final class TransactionRunner implements PartitionLoad.Target {
     CompletableFuture<ProducerIdentity> init(
             TransactionalProducer producer, int timeoutMs, String principal) {
         String id = producer.transactionalId();
+        machine.retireProducerIdsBelow(ProducerIdRange.firstUsable(metadata.get()));
         Supplier<Step> decide =
                 () -> machine.init(id, timeoutMs, producer.producerId(), producer.epoch(), nowMs());
         return ask(id, () -> reserve.init(principal, id, decide))

@@ -2,16 +2,18 @@ package io.mlog.tiering.backup;
 
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.codec.ImageCodec;
+import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * The body of a backup. Credentials are never stored in plaintext: without a cluster key they are
- * left out. Cluster links are always left out, so a restored cluster never contacts their sources.
+ * left out. The credentials of cluster links are always left out, because no link is restored.
  *
  * <pre>
  * 0  4 number of users
@@ -70,7 +72,14 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 image.loweredMinIsr(),
                 image.missedOffsets(),
                 image.defaults(),
-                LinksImage.EMPTY);
+                withoutSecrets(image.links()));
+    }
+
+    /** A restore reads the links and the fences only for its warnings. */
+    private static LinksImage withoutSecrets(LinksImage links) {
+        Map<String, Link> byName = new HashMap<>(links.byName());
+        byName.replaceAll((_, link) -> link.withSecrets(Link.Secrets.NONE));
+        return new LinksImage(byName, links.topics(), Map.of(), Map.of(), links.fences(), Map.of(), links.firstEpoch());
     }
 
     /** Whether the cluster had users, but no key with which to store them. */

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What one backup turns into. It does no I/O. Immutable. */
 final class RestorePlan {
@@ -212,6 +214,13 @@ final class RestorePlan {
                 warnings.add(
                         "the source's brokers were started with %s=%s, and these brokers were not: to keep that default, run mlog config --set %1$s=%2$s"
                                 .formatted(name, ClusterDefaults.asTyped(name, value))));
+        for (Link link : source.links().all()) {
+            warnings.add("link '%s' is not restored: its %s will be writable, and cluster %s is neither copied nor changed"
+                    .formatted(link.name(), Plural.of(source.links().topicsOf(link.name()).size(), "topic"), link.sourceClusterId()));
+        }
+        for (String cluster : new TreeSet<>(source.links().fences().values())) {
+            warnings.add("the topics that were cut over to cluster %s will be writable again, without the records written there".formatted(cluster));
+        }
         warnings.addAll(groupStateWarnings());
         return warnings;
     }

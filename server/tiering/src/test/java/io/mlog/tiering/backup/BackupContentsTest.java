@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
+import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.Link;
 import io.mlog.model.Acl;
+import io.mlog.model.HostPort;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.ScramMechanism;
@@ -15,6 +18,7 @@ import io.mlog.tiering.StoredCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -82,5 +86,13 @@ class BackupContentsTest {
     void lengthsThatDoNotFitAreRejected() {
         assertThat(BackupContents.decode(ByteBuffer.allocate(7))).isEmpty();
         assertThat(BackupContents.decode(ByteBuffer.allocate(12).putInt(4, 5))).isEmpty();
+    }
+
+    @Test
+    void theCredentialsOfALinkAreLeftOutEvenWithAKey() {
+        Link link = new Link("old", "kafka", false, List.of(new HostPort("127.0.0.1", 1)), Map.of(), new Link.Secrets(SALT), List.of(), List.of(), Link.UNLIMITED, false);
+        cluster.apply(new MetadataCommand.ChangeLink(new LinkStep.Create(link)));
+
+        assertThat(stored(new Inverting()).image().links().all()).containsExactly(link.withSecrets(Link.Secrets.NONE));
     }
 }

@@ -61,6 +61,7 @@ public final class CommandCodec {
     private static final int RESTORE_MIN_ISR = 46;
     private static final int DECLARE_DEFAULTS = 51;
     private static final int CHANGE_LINK = 52;
+    private static final int ALLOCATE_OWN_PRODUCER_IDS = 53;
     private static final int SET_MISSED_OFFSETS = 50;
     private static final int SET_STORED_SCHEMA_IDS = 47;
 
@@ -176,7 +177,7 @@ public final class CommandCodec {
                 out.putOptional(c.offsets(), offsets -> SafeguardFields.put(offsets, out));
             }
             case AllocateProducerIds c -> {
-                out.putByte(ALLOCATE_PRODUCER_IDS);
+                out.putByte(c.ownRange() ? ALLOCATE_OWN_PRODUCER_IDS : ALLOCATE_PRODUCER_IDS);
                 out.putInt(c.count());
             }
             case Retired c ->
@@ -316,6 +317,7 @@ public final class CommandCodec {
                                     in.takeText(),
                                     in.takeOptional(() -> SafeguardFields.takeMissedOffsets(in)));
                     case ALLOCATE_PRODUCER_IDS -> new AllocateProducerIds(in.takeInt());
+                    case ALLOCATE_OWN_PRODUCER_IDS -> new AllocateProducerIds(in.takeInt(), true);
                     case COMMIT_GROUP_OFFSETS -> {
                         in.takeText();
                         in.takeMap(16, in::takePartition, in::takeLong);

@@ -32,6 +32,7 @@ final class LinkFields {
         putByName(links.movedGroups(), groups -> putGroups(groups, out), out);
         putById(links.fences(), out::putText, out);
         putById(links.deletedTopics(), out::putText, out);
+        out.putInt(links.firstEpoch());
     }
 
     static LinksImage takeImage(FieldReader in) {
@@ -41,7 +42,8 @@ final class LinkFields {
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeText, () -> AccessImage.EMPTY.with(AccessFields.take(in))),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeText, () -> takeGroups(in)),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText),
-                in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText));
+                in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText),
+                in.takeInt());
     }
 
     static void put(Link link, FieldWriter out) {

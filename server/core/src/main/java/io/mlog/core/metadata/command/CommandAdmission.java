@@ -32,6 +32,18 @@ public interface CommandAdmission {
                 || command instanceof MetadataCommand.SetTopicConfigs
                 || command instanceof MetadataCommand.ReplaceTopicConfigs
                 || command instanceof MetadataCommand.SetConfigs
-                || command instanceof MetadataCommand.ChangeAccess;
+                || command instanceof MetadataCommand.ChangeAccess
+                || (command instanceof MetadataCommand.ChangeLink change
+                        && change.steps().stream().anyMatch(CommandAdmission::isOptional));
+    }
+
+    /** A full broker must still stop a partition, and finish a cutover or a failover. */
+    private static boolean isOptional(LinkStep step) {
+        return !(step instanceof LinkStep.Transition
+                || step instanceof LinkStep.Stop
+                || step instanceof LinkStep.RaiseEpoch
+                || step instanceof LinkStep.FenceFor
+                || step instanceof LinkStep.UnfenceFor
+                || step instanceof LinkStep.AdoptTopic);
     }
 }

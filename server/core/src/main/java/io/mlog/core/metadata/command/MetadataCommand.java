@@ -477,8 +477,14 @@ public sealed interface MetadataCommand {
      * Reserves producer ids that were never given out before.
      *
      * @param count 1 to {@link io.mlog.core.metadata.image.MetadataLimits#PRODUCER_IDS_AT_ONCE}
+     * @param ownRange whether a cluster that has assigned no ID starts in its own {@link
+     *     io.mlog.core.metadata.image.ProducerIdRange}. From {@link MetadataLevel} 11 on.
      */
-    record AllocateProducerIds(int count) implements MetadataCommand {}
+    record AllocateProducerIds(int count, boolean ownRange) implements MetadataCommand {
+        public AllocateProducerIds(int count) {
+            this(count, false);
+        }
+    }
 
     /** Records that these schema IDs may be in use. It may be repeated. */
     record RaiseSchemaIds(SchemaIds ids) implements MetadataCommand {}

@@ -117,13 +117,15 @@ public final class ImageReplay {
             case ReplicasChange change -> draft(change.partition().topic()).move(change);
             case ConfigChanged change -> draft(change.topic()).configure(change);
             case TopicDeleted deleted -> {
+                if (level >= MetadataLevel.LINKS) {
+                    links.removeTopic(deleted.id(), draft(deleted.name()).partitions);
+                }
                 drafts.remove(deleted.name());
                 changedTopics.put(deleted.name(), null);
                 loweredMinIsr.remove(deleted.name());
                 changedNames.put(deleted.id(), null);
                 remote.remove(deleted.id());
-                links.removeTopic(deleted.id());
-            }
+                }
             case MetadataRecord.LinkChanged changed -> links.put(changed.link());
             case MetadataRecord.LinkDeleted deleted -> links.removeLink(deleted.name());
             case MetadataRecord.LinkedTopicChanged changed -> links.put(changed.topic());

@@ -3,6 +3,7 @@ package io.mlog.core.metadata.image;
 import io.mlog.core.access.AccessImage;
 import io.mlog.model.TopicId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,11 @@ final class LinksDraft {
     private final Map<TopicId, @Nullable String> changedFences = new HashMap<>();
     private final Map<TopicId, @Nullable String> changedDeletions = new HashMap<>();
     private final LinksImage before;
+    private int firstEpoch;
 
     LinksDraft(LinksImage before) {
         this.before = before;
+        firstEpoch = before.firstEpoch();
         links = new CopyOnWriteMap<>(before.byName());
         copiedAccess = new CopyOnWriteMap<>(before.copiedAccess());
         movedGroups = new CopyOnWriteMap<>(before.movedGroups());
@@ -45,7 +48,10 @@ final class LinksDraft {
         changedFences.put(change.topic(), change.clusterId());
     }
 
-    void removeTopic(TopicId id) {
+    void removeTopic(TopicId id, List<PartitionImage> partitions) {
+        for (PartitionImage each : partitions) {
+            firstEpoch = Math.max(firstEpoch, Math.max(each.leaderEpoch(), each.partitionEpoch()) + 1);
+        }
         LinkedTopic topic = changedTopics.containsKey(id) ? changedTopics.get(id) : before.topics().get(id);
         if (topic != null) {
             changedTopics.put(id, null);
@@ -77,7 +83,8 @@ final class LinksDraft {
                 && links.map().equals(before.byName())
                 && copiedAccess.map().equals(before.copiedAccess())
                 && movedGroups.map().equals(before.movedGroups())
-                && changedDeletions.isEmpty()) {
+                && changedDeletions.isEmpty()
+                && firstEpoch == before.firstEpoch()) {
             return before;
         }
         return new LinksImage(
@@ -86,6 +93,7 @@ final class LinksDraft {
                 copiedAccess.map(),
                 movedGroups.map(),
                 SharedMap.copyOf(before.fences()).with(changedFences),
-                SharedMap.copyOf(before.deletedTopics()).with(changedDeletions));
+                SharedMap.copyOf(before.deletedTopics()).with(changedDeletions),
+                firstEpoch);
     }
 }

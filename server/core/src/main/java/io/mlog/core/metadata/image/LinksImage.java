@@ -20,6 +20,8 @@ import java.util.TreeMap;
  *     still write to these topics.
  * @param deletedTopics the link of each topic that was deleted after its promotion. That link does
  *     not copy the source's outdated topic again.
+ * @param firstEpoch above the leader and partition epochs of every deleted topic. A link can bring a
+ *     deleted topic ID back, and a broker that has missed the deletion would ignore lower epochs.
  */
 public record LinksImage(
         Map<String, Link> byName,
@@ -27,9 +29,10 @@ public record LinksImage(
         Map<String, AccessImage> copiedAccess,
         Map<String, Set<String>> movedGroups,
         Map<TopicId, String> fences,
-        Map<TopicId, String> deletedTopics) {
+        Map<TopicId, String> deletedTopics,
+        int firstEpoch) {
 
-    public static final LinksImage EMPTY = new LinksImage(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+    public static final LinksImage EMPTY = new LinksImage(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0);
 
     public LinksImage {
         byName = Map.copyOf(byName);
