@@ -59,7 +59,11 @@ final class LeaderReplica implements Role {
     LeaderReplica(ReplicaState replica, PartitionView view, @Nullable LeaderReplica former) {
         this.replica = replica;
         this.seen = view;
-        this.admission = new ProducerAdmission(replica);
+        // A read-only copy confirms no guard, but knows which batches its producers will retry.
+        this.admission =
+                former != null && former.seen.link().isCopy()
+                        ? former.admission
+                        : new ProducerAdmission(replica);
         this.listeners = new HighWatermarkListeners(replica.actions());
         if (former == null) {
             this.produces =

@@ -441,9 +441,9 @@ public final class Partition implements FetchTarget {
             return Optional.of(
                     new PartitionStatus.Stability(
                             stable,
-                            !listed || replica.isCutting()
-                                    ? List.of()
-                                    : replica.producers().inTransaction(TRANSACTIONS_SHOWN)));
+                            listed && !replica.isCutting()
+                                    ? replica.producers().inTransaction(TRANSACTIONS_SHOWN)
+                                    : List.of()));
         } finally {
             replica.unlock();
         }

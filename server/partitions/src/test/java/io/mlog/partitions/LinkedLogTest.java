@@ -14,6 +14,7 @@ import io.mlog.records.MarkerBatch;
 import io.mlog.services.PartitionFetched;
 import io.mlog.storage.memory.MemoryFileStore;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
@@ -145,6 +146,16 @@ final class LinkedLogTest extends LinkedReplicas {
         assertThat(leader.partition.status().stability().orElseThrow().open()).isEmpty();
         elect(leader, LinkView.WRITABLE);
         assertThat(leader.partition.status().stability().orElseThrow().open()).hasSize(1);
+    }
+
+    @Test
+    void theSourcesProducersCountAsReplayedSoThatTheBudgetCanShedThem() {
+        List<Boolean> live = new ArrayList<>();
+        leader.partition.maintenance().evictProducers(states -> live.add(states.isInSync()));
+        elect(leader, LinkView.WRITABLE);
+        leader.partition.maintenance().evictProducers(states -> live.add(states.isInSync()));
+
+        assertThat(live).containsExactly(false, true);
     }
 
     /** Kafka's cleaner keeps a producer's last marker as a batch without records. */

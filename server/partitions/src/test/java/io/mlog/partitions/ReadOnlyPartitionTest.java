@@ -80,6 +80,22 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
         assertThat(leader.log()).containsExactly("0=first", "1=second");
     }
 
+    @Test
+    void aTransactionCannotBeginAfterItsRejectedFirstBatch() {
+        Transactor producer = new Transactor(8, TransactionVersion.V1);
+        elect(leader, FOLLOWING);
+        producer.send(leader, "first");
+        elect(leader, LinkView.WRITABLE);
+        producer.send(leader, "second");
+        leader.questions.removeFirst().complete(null);
+        assertThat(leader.log()).isEmpty();
+
+        leader.produced.clear();
+        producer.sequence = 0;
+        producer.write(leader, "first").write(leader, "second");
+        assertThat(leader.log()).containsExactly("0=first", "1=second");
+    }
+
     @ParameterizedTest
     @EnumSource(TransactionVersion.class)
     void aFenceLetsAnOpenTransactionFinishButNoneBegin(TransactionVersion version) {
