@@ -95,7 +95,8 @@ final class LinkedTieringTest {
 
     @Test
     void theCollectorKeepsTheObjectsOfATopicThatIsDeletedAndLinkedAgain() throws IOException {
-        broker.pass(2 * TieredPartition.DELETE_DELAY_MS);
+        // The backup of this moment becomes the horizon only after the new uploads.
+        broker.pass(TieredPartition.DELETE_DELAY_MS * 3 / 5);
         Map<String, String> configs = broker.image().topic(TOPIC).orElseThrow().configs();
         broker.apply(new MetadataCommand.DeleteTopic("orders", TOPIC));
         change(new LinkStep.AddTopic("back", "orders", TOPIC, 1, configs, 9));

@@ -2,6 +2,7 @@ package io.mlog.core.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand.ChangeLink;
 import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
@@ -14,6 +15,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -69,7 +71,8 @@ final class LinkTruncationsTest {
     }
 
     private void commit(RemoteChange... changes) {
-        cluster.done(new CommitRemote(List.of(changes)));
+        byte[] stored = CommandCodec.encode(new CommitRemote(List.of(changes)));
+        cluster.done(CommandCodec.decode(ByteBuffer.wrap(stored)));
     }
 
     private LinkView view(int partition) {
