@@ -92,6 +92,10 @@ public enum FindingCause {
     OBJECTS_CLAIMED,
     TAKE_OVER_HELD,
 
+    // Links
+    LINK_NOT_COPYING,
+    LINK_STOPPED,
+
     // Balancer
     BALANCE_PLAN,
     BALANCE_OUTAGE,

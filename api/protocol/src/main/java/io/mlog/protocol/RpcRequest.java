@@ -28,6 +28,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 CancelLeave.Request,
                 CommitOffset.Request,
                 CountServed.Request,
+                DescribeLinkedPartitions.Request,
                 BackUpCluster.Request,
                 DescribeBackup.Request,
                 SyncUploads.Request,

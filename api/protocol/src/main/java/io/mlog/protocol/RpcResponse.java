@@ -23,6 +23,7 @@ public sealed interface RpcResponse extends Message
                 CancelLeave.Response,
                 CommitOffset.Response,
                 CountServed.Response,
+                DescribeLinkedPartitions.Response,
                 BackUpCluster.Response,
                 DescribeBackup.Response,
                 SyncUploads.Response,

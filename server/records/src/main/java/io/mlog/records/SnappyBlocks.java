@@ -24,7 +24,7 @@ import org.xerial.snappy.Snappy;
  *     16    - blocks: size in bytes (4, big-endian), then a Snappy block; a header may come again
  * </pre>
  */
-final class SnappyBlocks extends InputStream {
+public final class SnappyBlocks extends InputStream {
     private static final long MAGIC = 0x82534E4150505900L;
     private static final int MAGIC_HEAD = (int) (MAGIC >>> 32);
     private static final int HEADER_BYTES = 16;
@@ -48,7 +48,7 @@ final class SnappyBlocks extends InputStream {
      * @param compressed the bytes from 0 to the limit; its position moves
      * @param maxBytes most bytes a block may decompress to
      */
-    SnappyBlocks(ByteBuffer compressed, int maxBytes, Room room) {
+    public SnappyBlocks(ByteBuffer compressed, int maxBytes, Room room) {
         this.rest = compressed;
         this.framed = rest.remaining() >= HEADER_BYTES && rest.getLong(0) == MAGIC;
         this.maxBytes = maxBytes;

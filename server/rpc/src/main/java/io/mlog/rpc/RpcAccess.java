@@ -46,6 +46,7 @@ import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeQuorum;
 import io.mlog.protocol.DescribeSecurity;
@@ -203,6 +204,7 @@ final class RpcAccess {
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
             case DescribeQuorum.Request _,
                     AwaitMetadata.Request _,
+                    DescribeLinkedPartitions.Request _,
                     DescribeBalance.Request _,
                     CountServed.Request _,
                     DescribeBackup.Request _,

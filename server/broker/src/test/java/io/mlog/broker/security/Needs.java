@@ -201,7 +201,7 @@ final class Needs {
                     row("DescribeTransaction", "DESCRIBE TRANSACTIONAL_ID"),
                     row("ListTransactions", "DESCRIBE TRANSACTIONAL_ID").listing(),
                     row(
-                            "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance CountServed DescribeDisk",
+                            "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance CountServed DescribeLinkedPartitions DescribeDisk",
                             "DESCRIBE CLUSTER"),
                     row(
                             "AdoptStore AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",

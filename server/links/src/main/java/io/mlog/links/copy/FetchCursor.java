@@ -1,0 +1,143 @@
+package io.mlog.links.copy;
+
+import io.mlog.core.links.CopyRules;
+import io.mlog.model.OffsetAndEpoch;
+import io.mlog.partitions.LinkPosition;
+import io.mlog.services.Retry;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.FetchRequest;
+
+/**
+ * What one connection knows about a partition during one leadership of the source. The partition is
+ * fetched only after its log was compared with the source's, and every failure requires a new
+ * comparison. Owned by the fetcher's thread.
+ */
+final class FetchCursor {
+    private static final Retry RETRY = new Retry(100, 2_000);
+
+    private final CopiedPartition partition;
+    private final TopicPartition name;
+    private final int sourceEpoch;
+    private LinkPosition position;
+    private boolean compared;
+    private boolean sourceHasEpochs;
+    private long sourceStart;
+    private long sourceEnd;
+    private int failures;
+    private long retryAtMs = Long.MIN_VALUE;
+
+    /** The log end at the start of the current window, and the bytes that were appended since. */
+    private long windowOffset;
+
+    private long windowBytes;
+
+    FetchCursor(CopiedPartition partition, int sourceEpoch, LinkPosition position) {
+        this.partition = partition;
+        this.name = new TopicPartition(partition.local().name().topic(), partition.local().name().partition());
+        this.sourceEpoch = sourceEpoch;
+        this.position = position;
+    }
+
+    /** Whether neither leader has changed, and nothing but this cursor has moved the log end. */
+    boolean continuesAt(LinkPosition now, int sourceEpochNow) {
+        boolean same = sourceEpochNow == sourceEpoch
+                && now.leaderEpoch() == position.leaderEpoch()
+                && now.logEndOffset() == position.logEndOffset();
+        position = same ? now : position;
+        return same;
+    }
+
+    void compared(boolean withEpochs) {
+        compared = true;
+        sourceHasEpochs = withEpochs;
+    }
+
+    void sourceHas(long start, long end) {
+        sourceStart = Math.max(sourceStart, start);
+        sourceEnd = end;
+    }
+
+    FetchRequest.PartitionData request(int maxBytes) {
+        return new FetchRequest.PartitionData(
+                partition.sourceId(),
+                fetchOffset(),
+                FetchRequest.INVALID_LOG_START_OFFSET,
+                maxBytes,
+                Optional.of(sourceEpoch),
+                sourceHasEpochs && CopyRules.isComparable(localEnd(), sourceStart) ? Optional.of(position.lastEpoch()) : Optional.empty());
+    }
+
+    void appended(LinkPosition after, long bytes) {
+        position = after;
+        windowBytes += bytes;
+        // Kafka reads the high watermark of a response before its records.
+        sourceEnd = Math.max(sourceEnd, after.logEndOffset());
+    }
+
+    /**
+     * Whether two windows of appends are uncommitted. A leader that copied without this bound would
+     * push slower followers out of the ISR.
+     */
+    boolean awaitsCommit(long maxWindowBytes) {
+        if (windowBytes >= maxWindowBytes && position.highWatermark() >= windowOffset) {
+            windowOffset = position.logEndOffset();
+            windowBytes = 0;
+        }
+        return windowBytes >= maxWindowBytes;
+    }
+
+    void succeeded() {
+        failures = 0;
+    }
+
+    void failed(String reason, long nowMs) {
+        partition.failed(reason, nowMs);
+        compared = false;
+        retryAtMs = nowMs + RETRY.delayMs(++failures);
+    }
+
+    boolean isDue(long nowMs) {
+        return nowMs >= retryAtMs;
+    }
+
+    boolean isCompared() {
+        return compared;
+    }
+
+    int failures() {
+        return failures;
+    }
+
+    long fetchOffset() {
+        return Math.max(position.logEndOffset(), sourceStart);
+    }
+
+    OffsetAndEpoch localEnd() {
+        return new OffsetAndEpoch(position.logEndOffset(), position.lastEpoch());
+    }
+
+    CopiedPartition partition() {
+        return partition;
+    }
+
+    TopicPartition name() {
+        return name;
+    }
+
+    LinkPosition position() {
+        return position;
+    }
+
+    int sourceEpoch() {
+        return sourceEpoch;
+    }
+
+    long sourceStart() {
+        return sourceStart;
+    }
+
+    long sourceEnd() {
+        return sourceEnd;
+    }
+}
