@@ -116,7 +116,7 @@ final class LeaderConnection implements AutoCloseable {
         short version = response.requestHeader().apiVersion();
         var partitions = body.responseData(names, version);
         long bytes = partitions.values().stream().mapToLong(FetchResponse::recordsSize).sum();
-        return bytes == 0 && body.throttleTimeMs() > 0
+        return partitions.isEmpty() && body.throttleTimeMs() > 0
                 ? Optional.empty()
                 : Optional.of(new Fetched(partitions, bytes, version < FETCH_BY_TOPIC_ID));
     }
