@@ -1,0 +1,5 @@
+/** Measures cluster links against a real Kafka source. */
+@NullMarked
+package io.mlog.benchmarks.links;
+
+import org.jspecify.annotations.NullMarked;
