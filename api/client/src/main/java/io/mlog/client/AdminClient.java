@@ -475,6 +475,11 @@ public final class AdminClient implements AutoCloseable {
         return new Records(caller);
     }
 
+    /** Returns access to the links that copy topics from other clusters. */
+    public Links links() {
+        return new Links(caller);
+    }
+
     /** Returns access to the schema registry, and to decoding and encoding records. */
     public Schemas schemas() {
         return new Schemas(caller);

@@ -95,6 +95,7 @@ public enum FindingCause {
     // Links
     LINK_NOT_COPYING,
     LINK_STOPPED,
+    LINK_SYNC_FAILED,
 
     // Balancer
     BALANCE_PLAN,

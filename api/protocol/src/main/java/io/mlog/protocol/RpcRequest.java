@@ -42,6 +42,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 DescribeConfigs.Request,
                 DescribeDeliveries.Request,
                 DescribeDisk.Request,
+                DescribeLinks.Request,
                 DescribeHistory.Request,
                 DescribeSecurity.Request,
                 CheckAccess.Request,

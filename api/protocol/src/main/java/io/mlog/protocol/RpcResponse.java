@@ -37,6 +37,7 @@ public sealed interface RpcResponse extends Message
                 DescribeConfigs.Response,
                 DescribeDeliveries.Response,
                 DescribeDisk.Response,
+                DescribeLinks.Response,
                 DescribeHistory.Response,
                 DescribeSecurity.Response,
                 CheckAccess.Response,

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.links.Links;
 import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;
@@ -279,6 +280,7 @@ final class BrokerStart {
                 closing,
                 config.network(),
                 services,
+                features.add(new Links(broker, services)),
                 features.routes(),
                 scans,
                 given.memory(),

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.rpc.LinkService;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.net.KafkaService;
 import io.mlog.config.NetworkConfig;
@@ -30,6 +31,7 @@ record RunningBroker(
         CloseStack closing,
         NetworkConfig network,
         Services services,
+        LinkService links,
         List<HttpRoutes> routes,
         Executor workers,
         MemoryBudget memory,
@@ -40,6 +42,7 @@ record RunningBroker(
         RpcLimits defaults = RpcLimits.DEFAULTS;
         return new JsonRpc(
                 services,
+                links,
                 new RpcLimits(
                         Math.min(defaults.maxFetchBytes(), network.fetchMaxBytes()),
                         (int) Math.min(Integer.MAX_VALUE, network.fetchMaxWaitMs()),

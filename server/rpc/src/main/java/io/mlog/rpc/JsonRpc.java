@@ -36,6 +36,7 @@ public final class JsonRpc implements JsonService, MetricSource {
      */
     public JsonRpc(
             Services services,
+            LinkService links,
             RpcLimits limits,
             InstantSource clock,
             RequestMetrics requests,
@@ -50,6 +51,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new InspectionHandler(inspections).addTo(handlers);
         new BalanceHandler(services, inspections).addTo(handlers);
         new RestoreHandler(services).addTo(handlers);
+        new LinkHandler(services, links).addTo(handlers);
         new BackupHandler(services).addTo(handlers);
         new SchemaHandler(services.schemas()).addTo(handlers);
         new TopicHandler(services).addTo(handlers);

@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.protocol.DescribeLinks;
 import static io.mlog.model.Operation.ALTER;
 import static io.mlog.model.Operation.ALTER_CONFIGS;
 import static io.mlog.model.Operation.CREATE;
@@ -208,6 +209,7 @@ final class RpcAccess {
                     DescribeBalance.Request _,
                     CountServed.Request _,
                     DescribeBackup.Request _,
+                    DescribeLinks.Request _,
                     DescribeDisk.Request _ ->
                     caller.requireCluster(DESCRIBE);
             case ListReassignments.Request r ->

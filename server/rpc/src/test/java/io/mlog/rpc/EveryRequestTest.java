@@ -15,6 +15,7 @@ class EveryRequestTest {
         JsonRpc rpc =
                 new JsonRpc(
                         Unused.services(),
+                        Unused.service(LinkService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),
                         new RequestMetrics(),

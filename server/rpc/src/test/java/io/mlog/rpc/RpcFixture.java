@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.fixtures.Unused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,6 +63,7 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
         rpc =
                 new JsonRpc(
                         broker.services(),
+                        Unused.service(LinkService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)),
                         requests,

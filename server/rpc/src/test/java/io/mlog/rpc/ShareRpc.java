@@ -68,6 +68,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
         RequestCodec.encode(1, request, payload);
         new JsonRpc(
                         services,
+                        Unused.service(LinkService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),
                         new RequestMetrics(),

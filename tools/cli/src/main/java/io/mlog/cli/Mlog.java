@@ -1,5 +1,6 @@
 package io.mlog.cli;
 
+import io.mlog.cli.link.LinkCommand;
 import io.mlog.cli.access.AclCommand;
 import io.mlog.cli.access.QuotaCommand;
 import io.mlog.cli.access.UserCommand;
@@ -78,6 +79,7 @@ public final class Mlog {
                     ClusterCommand.tree(),
                     CommandTree.of(ConfigCommand.class),
                     RemoteCommand.tree(),
+                    LinkCommand.tree(),
                     SecurityCommand.tree(),
                     UserCommand.tree(),
                     AclCommand.tree(),

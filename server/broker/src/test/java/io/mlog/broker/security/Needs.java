@@ -207,7 +207,7 @@ final class Needs {
                             "AdoptStore AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
-                    row("DescribeBackup", "DESCRIBE CLUSTER"),
+                    row("DescribeBackup DescribeLinks", "DESCRIBE CLUSTER"),
                     row("BackUpCluster SyncUploads", "ALTER CLUSTER"),
                     row("AlterConfigs AlterQuota", "ALTER_CONFIGS CLUSTER"));
 

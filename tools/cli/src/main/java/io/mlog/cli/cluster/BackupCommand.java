@@ -73,7 +73,7 @@ final class BackupCommand implements Callable<Integer> {
     static String ageLine(DescribeBackup.Response backup) {
         long ageMs = backup.ageMs().orElseThrow();
         return "backup age: "
-                + (ageMs == 0 ? "no records are waiting" : RestoreText.age(ageMs))
+                + (ageMs == 0 ? "no records are waiting" : TimeSpan.text(ageMs))
                 + (backup.unknown() == 0
                         ? ""
                         : "; unknown for " + Plural.of(backup.unknown(), "partition"))

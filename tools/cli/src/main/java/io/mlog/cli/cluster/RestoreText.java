@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.cli.terminal.Table;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.Plural;
@@ -33,7 +34,7 @@ final class RestoreText {
                                 },
                                 plan.backupIndex(),
                                 plan.source(),
-                                age(plan.backupAgeMs())));
+                                TimeSpan.text(plan.backupAgeMs())));
         if (!plan.topics().isEmpty()) {
             lines.add("\n" + table(plan.topics()));
             lines.add("records written after a topic's last upload are not restored");
@@ -88,7 +89,7 @@ final class RestoreText {
         if (!topic.withRecords()) {
             return (uploaded ? "left out" : "not tiered") + ": comes back empty";
         }
-        String when = uploaded ? age(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
+        String when = uploaded ? TimeSpan.text(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
         return leftOut(topic).isEmpty()
                 ? when
                 : when
@@ -199,16 +200,5 @@ final class RestoreText {
             fields.put("leftOut", leftOut(topic));
         }
         return fields;
-    }
-
-    static String age(long ms) {
-        Duration age = Duration.ofMillis(ms);
-        if (age.toDays() > 0) {
-            return age.toDays() + " d " + age.toHoursPart() + " h";
-        }
-        if (age.toHours() > 0) {
-            return age.toHours() + " h " + age.toMinutesPart() + " min";
-        }
-        return (age.toMinutes() > 0 ? age.toMinutes() + " min " : "") + age.toSecondsPart() + " s";
     }
 }

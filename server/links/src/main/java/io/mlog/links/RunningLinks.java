@@ -1,0 +1,103 @@
+package io.mlog.links;
+
+import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.FeatureContext;
+import io.mlog.links.copy.LinkFetchers;
+import io.mlog.links.copy.LinkProgress;
+import io.mlog.links.source.Sources;
+import io.mlog.metrics.Samples;
+import io.mlog.protocol.DescribeLinkedPartitions;
+import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.rpc.LinkService;
+import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
+import io.mlog.services.Services;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Connects the parts of the links in a broker that uses them. */
+final class RunningLinks implements Feature, LinkService {
+    private static final long SYNC_MS = 5_000;
+    private static final int SYNC_THREADS = 8;
+    private static final int REQUEST_THREADS = 4;
+    private static final int MAX_WAITING_REQUESTS = 16;
+
+    private final FeatureContext context;
+    private final Sources sources;
+    private final LinkFetchers fetchers;
+    private final LinkProgress progress;
+    private final LinkRequests requests;
+    private final SyncRounds rounds;
+    private volatile boolean closed;
+
+    RunningLinks(FeatureContext context, Services services) {
+        this.context = context;
+        Workers workers = context.workers();
+        sources = new Sources(context);
+        fetchers = new LinkFetchers(context, sources);
+        progress = new LinkProgress(context, fetchers);
+        requests = new LinkRequests(workers.bounded("mlog-link-request-", REQUEST_THREADS, MAX_WAITING_REQUESTS, OnFailure.LOG));
+        requests.on(DescribeLinks.Request.class, this::describe);
+        List<LinkTask> tasks = new ArrayList<>();
+
+        rounds = new SyncRounds(
+                () -> context.log().image().links(),
+                () -> !closed && context.quorum().quorumLeadership().leading(),
+                workers.limitedByCallers("mlog-link-sync-", SYNC_THREADS, OnFailure.LOG),
+                tasks);
+        Executor cleanup = workers.coalescing("mlog-link-cleanup", OnFailure.LOG);
+        context.timer().every(SYNC_MS, () -> {
+            rounds.start();
+            cleanup.execute(sources::closeDeleted);
+        });
+    }
+
+    @Override
+    public <R extends RpcResponse> CompletableFuture<R> serve(RpcRequest<R> request) {
+        if (request instanceof DescribeLinkedPartitions.Request led) {
+            return CompletableFuture.completedFuture(request.responseType().cast(fetchers.progress(led.link())));
+        }
+        return requests.serve(request);
+    }
+
+    private DescribeLinks.Response describe(DescribeLinks.Request request) {
+        MetadataImage image = context.log().image();
+        if (request.name().isEmpty()) {
+            return new DescribeLinks.Response(image.links().all().stream().map(link -> new LinkDescription(image, link, progress.of(link)).summary()).toList());
+        }
+        Link link = image.links().existing(request.name().get());
+        List<String> blockers = new ArrayList<>();
+        rounds.failure(link.name()).ifPresent(blockers::add);
+        return new DescribeLinks.Response(List.of(new LinkDescription(image, link, progress.of(link)).details(blockers)));
+    }
+
+    @Override
+    public void acted(MetadataImage image) {
+        fetchers.acted(image);
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        fetchers.collect(samples);
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        fetchers.report(report);
+        rounds.report(report);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        fetchers.close();
+        sources.close();
+    }
+}
