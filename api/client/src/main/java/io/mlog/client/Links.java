@@ -1,6 +1,10 @@
 package io.mlog.client;
 
+import io.mlog.protocol.AlterLink;
+import io.mlog.protocol.CreateLink;
+import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import java.util.List;
@@ -15,6 +19,26 @@ public final class Links {
 
     Links(ClusterCaller caller) {
         this.caller = caller;
+    }
+
+    /** Creates a link unless the request is a dry run, and returns the migration report. */
+    public CreateLink.Response create(CreateLink.Request request) {
+        return call(request);
+    }
+
+    /** Changes, pauses or resumes a link, and returns the changes as sentences. */
+    public List<String> alter(AlterLink.Request request) {
+        return call(request).changes();
+    }
+
+    /** Copies the stopped partitions of a link again, and returns the changes as sentences. */
+    public List<String> recopy(RecopyLink.Request request) {
+        return call(request).changes();
+    }
+
+    /** Deletes a link, and returns the changes as sentences. */
+    public List<String> delete(DeleteLink.Request request) {
+        return call(request).changes();
     }
 
     /** Returns all links, without their topics. */

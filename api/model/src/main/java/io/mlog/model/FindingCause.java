@@ -94,6 +94,7 @@ public enum FindingCause {
 
     // Links
     LINK_NOT_COPYING,
+    LINK_TOPIC_NOT_COPIED,
     LINK_STOPPED,
     LINK_SYNC_FAILED,
 

@@ -1,5 +1,6 @@
 package io.mlog.links;
 
+import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -19,6 +20,13 @@ public final class LinkSteps {
      */
     public static void commit(MetadataLog log, List<? extends LinkStep> steps) {
         if (!steps.isEmpty() && await(log.submit(new MetadataCommand.ChangeLink(steps))) instanceof CommandResult.Refused refused) {
+            throw refused.toException();
+        }
+    }
+
+    /** Fails as {@link #commit} would, but changes nothing. */
+    public static void check(MetadataLog log, List<? extends LinkStep> steps) {
+        if (MetadataMachine.preview(log.image(), new MetadataCommand.ChangeLink(steps), log.admission()) instanceof CommandResult.Refused refused) {
             throw refused.toException();
         }
     }

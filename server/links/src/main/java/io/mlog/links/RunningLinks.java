@@ -5,10 +5,19 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.copy.LinkFetchers;
 import io.mlog.links.copy.LinkProgress;
+import io.mlog.links.setup.KeyRotation;
+import io.mlog.links.setup.LinkDefinitions;
+import io.mlog.links.setup.LinkDeletion;
+import io.mlog.links.setup.Recopy;
+import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Sources;
 import io.mlog.metrics.Samples;
+import io.mlog.protocol.AlterLink;
+import io.mlog.protocol.CreateLink;
+import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.rpc.LinkService;
@@ -46,6 +55,15 @@ final class RunningLinks implements Feature, LinkService {
         requests = new LinkRequests(workers.bounded("mlog-link-request-", REQUEST_THREADS, MAX_WAITING_REQUESTS, OnFailure.LOG));
         requests.on(DescribeLinks.Request.class, this::describe);
         List<LinkTask> tasks = new ArrayList<>();
+
+        TopicSync topics = new TopicSync(context, services.broker(), sources);
+        LinkDefinitions definitions = new LinkDefinitions(context, sources, topics);
+        requests.on(CreateLink.Request.class, definitions::create);
+        requests.on(AlterLink.Request.class, definitions::alter);
+        requests.on(RecopyLink.Request.class, new Recopy(context, sources)::recopy);
+        requests.on(DeleteLink.Request.class, new LinkDeletion(context)::delete);
+        tasks.add(new KeyRotation(context, sources));
+        tasks.add(topics);
 
         rounds = new SyncRounds(
                 () -> context.log().image().links(),

@@ -1,7 +1,11 @@
 package io.mlog.rpc;
 
+import io.mlog.protocol.AlterLink;
+import io.mlog.protocol.CreateLink;
+import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.services.Services;
 
@@ -9,8 +13,19 @@ import io.mlog.services.Services;
 record LinkHandler(Services services, LinkService links) {
 
     void addTo(RequestHandlers requests) {
+        requests.on(AlterLink.Request.class, (request, call) -> change(request, call, request.dryRun(), action(request), request.name()));
+        requests.on(CreateLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "create", request.name()));
+        requests.on(DeleteLink.Request.class, (request, call) -> change(request, call, request.dryRun(), request.deleteTopics() ? "delete with topics" : "delete", request.name()));
+        requests.on(RecopyLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "recopy", request.name()));
         requests.on(DescribeLinks.Request.class, this::read);
         requests.on(DescribeLinkedPartitions.Request.class, this::onThisBroker);
+    }
+
+    private static String action(AlterLink.Request request) {
+        if (request.equals(AlterLink.Request.pausing(request.name(), request.pause(), false))) {
+            return request.pause() ? "pause" : "resume";
+        }
+        return "alter";
     }
 
     private void onThisBroker(RpcRequest<?> request, Call call) {

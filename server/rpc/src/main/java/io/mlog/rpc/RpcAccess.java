@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.protocol.DescribeLinks;
 import static io.mlog.model.Operation.ALTER;
 import static io.mlog.model.Operation.ALTER_CONFIGS;
 import static io.mlog.model.Operation.CREATE;
@@ -22,6 +21,7 @@ import io.mlog.protocol.AcceptLoss;
 import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.AlterQuota;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
@@ -33,9 +33,11 @@ import io.mlog.protocol.CancelLeave;
 import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CountServed;
+import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DeleteGroup;
+import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBackup;
@@ -48,6 +50,7 @@ import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLinkedPartitions;
+import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeQuorum;
 import io.mlog.protocol.DescribeSecurity;
@@ -78,6 +81,7 @@ import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RpcRequest;
@@ -219,6 +223,10 @@ final class RpcAccess {
                                     topic -> caller.require(DESCRIBE, TOPIC, topic),
                                     () -> caller.requireCluster(DESCRIBE));
             case AbortInPartition.Request _,
+                    AlterLink.Request _,
+                    CreateLink.Request _,
+                    DeleteLink.Request _,
+                    RecopyLink.Request _,
                     AdoptStore.Request _,
                     ElectLeaders.Request _,
                     LeaveCluster.Request _,

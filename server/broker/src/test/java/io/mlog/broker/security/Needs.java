@@ -206,6 +206,7 @@ final class Needs {
                     row(
                             "AdoptStore AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
+                    row("AlterLink CreateLink DeleteLink RecopyLink", "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
                     row("DescribeBackup DescribeLinks", "DESCRIBE CLUSTER"),
                     row("BackUpCluster SyncUploads", "ALTER CLUSTER"),

@@ -304,7 +304,9 @@ final class RequestAccessTest {
                                         && row.values().keySet().stream().allMatch(line::contains))
                         .findFirst()
                         .orElseThrow();
-        return example.replace("\"lines\"", "\"orders\"")
+        // Without an address, a request for a link fails before the broker connects anywhere.
+        return example.replaceAll("\"from\":\\[[^]]*]", "\"from\":[]")
+                .replace("\"lines\"", "\"orders\"")
                 .replace("shipping", "billing")
                 .replace("payments", "till")
                 .replace("\"index\":1042", "\"index\":1")

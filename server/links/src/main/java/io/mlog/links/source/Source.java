@@ -126,7 +126,8 @@ public final class Source implements AutoCloseable {
         return metadata(MetadataRequest.Builder.allTopics());
     }
 
-    private MetadataResponse metadata(MetadataRequest.Builder request) {
+    /** The same for any Metadata request. */
+    public MetadataResponse metadata(MetadataRequest.Builder request) {
         List<Node> candidates = Stream.concat(known.stream(), bootstrapNodes().stream()).toList();
         Set<String> tried = new HashSet<>();
         long deadlineMs = Time.SYSTEM.hiResClockMs() + CALL_TIMEOUT_MS;
@@ -159,6 +160,11 @@ public final class Source implements AutoCloseable {
                     "%s belongs to cluster %s, but the source of link %s is cluster %s: set the source's address with 'mlog link alter %s --from HOST:PORT'"
                             .formatted(address(node), found, name, clusterId.get(), name));
         }
+    }
+
+    /** The node that responded to the last request for metadata. */
+    public Node anyNode() {
+        return known.isEmpty() ? bootstrapNodes().getFirst() : known.getFirst();
     }
 
     /** The partition's current leader. Each call sends a request. */

@@ -12,6 +12,12 @@ public final class LinkCommand {
     public static CommandTree tree() {
         return CommandTree.of(
                 LinkCommand.class,
+                CommandTree.of(CreateCommand.class),
+                CommandTree.of(AlterCommand.class),
+                CommandTree.of(PauseCommand.class),
+                CommandTree.of(ResumeCommand.class),
+                CommandTree.of(RecopyCommand.class),
+                CommandTree.of(DeleteCommand.class),
                 CommandTree.of(ListLinksCommand.class),
                 CommandTree.of(DescribeLinkCommand.class));
     }

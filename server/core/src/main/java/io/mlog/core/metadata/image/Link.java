@@ -45,6 +45,10 @@ public record Link(
         return new Link(name, sourceClusterId, sourceIsMlog, bootstrap, properties, secrets, include, exclude, bytesPerSecond, other);
     }
 
+    public Link withMlogSource() {
+        return new Link(name, sourceClusterId, true, bootstrap, properties, secrets, include, exclude, bytesPerSecond, paused);
+    }
+
     public Link withSecrets(Secrets other) {
         return new Link(name, sourceClusterId, sourceIsMlog, bootstrap, properties, other, include, exclude, bytesPerSecond, paused);
     }

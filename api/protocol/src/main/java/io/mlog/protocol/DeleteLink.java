@@ -1,0 +1,32 @@
+package io.mlog.protocol;
+
+import java.util.List;
+
+/**
+ * Deletes a link, and never changes its source. Send it to the controller. With {@code dryRun}, it
+ * only reports the {@code changes}.
+ */
+public final class DeleteLink {
+    private DeleteLink() {}
+
+    /**
+     * The request.
+     *
+     * @param deleteTopics whether to delete the local topics that still follow the source.
+     *     Otherwise such topics fail the request.
+     */
+    public record Request(String name, @OmitDefault boolean deleteTopics, @OmitDefault boolean dryRun)
+            implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /** The changes and their consequences as sentences; none if the link does not exist. */
+    public record Response(@OmitDefault List<String> changes) implements RpcResponse {
+        public Response {
+            changes = List.copyOf(changes);
+        }
+    }
+}

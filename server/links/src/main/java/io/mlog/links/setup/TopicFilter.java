@@ -1,0 +1,41 @@
+package io.mlog.links.setup;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.text.BoundedPattern;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Selects topics by regular expressions for whole names. Immutable. */
+public final class TopicFilter implements Predicate<String> {
+    private static final int MAX_CHARS = 10_000;
+    private static final int MAX_INSTRUCTIONS = 20_000;
+
+    private final List<BoundedPattern> include;
+    private final List<BoundedPattern> exclude;
+
+    /**
+     * @param include empty for all topics
+     * @throws MlogException INVALID_REQUEST if a pattern is malformed
+     */
+    public TopicFilter(List<String> include, List<String> exclude) {
+        this.include = include.stream().map(TopicFilter::compile).toList();
+        this.exclude = exclude.stream().map(TopicFilter::compile).toList();
+    }
+
+    @Override
+    public boolean test(String topic) {
+        return (include.isEmpty() || include.stream().anyMatch(it -> it.matches(topic)))
+                && exclude.stream().noneMatch(it -> it.matches(topic));
+    }
+
+    private static BoundedPattern compile(String text) {
+        try {
+            return new BoundedPattern(text, MAX_CHARS, MAX_INSTRUCTIONS);
+        } catch (IllegalArgumentException e) {
+            throw new MlogException(ErrorCode.INVALID_REQUEST,
+                    "'%.200s' is not a valid regular expression (%s): write a pattern such as 'orders.*'"
+                            .formatted(text, e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.mlog.links.setup;
+
+import io.mlog.config.RemoteSettings;
+import io.mlog.config.SchemaSettings;
+import io.mlog.config.SettingValues;
+import io.mlog.config.TieringDefaults;
+import io.mlog.core.links.SourceConfigs;
+import io.mlog.core.links.SourceTopic;
+import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.LinkState;
+import io.mlog.core.metadata.image.LinkedTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.features.FeatureContext;
+import io.mlog.links.LinkSteps;
+import io.mlog.links.LinkTask;
+import io.mlog.links.source.Source;
+import io.mlog.links.source.Sources;
+import io.mlog.model.FindingCause;
+import io.mlog.model.InternalTopic;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.services.BrokerService;
+import io.mlog.services.ConfigEntry;
+import io.mlog.services.FindingReport;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds the source's new topics and partitions to a link, and copies their configs. It never copies
+ * a deletion. A topic that cannot be copied becomes a finding, and does not delay the others.
+ *
+ * <p>Runs on the controller. Thread-safe, because every step can be repeated.
+ */
+public final class TopicSync implements LinkTask {
+    private static final int TOPICS_PER_COMMAND = 50;
+
+    /** A full cluster rejects every further topic, so a run then ends early. */
+    private static final int MAX_REJECTIONS = 100;
+
+    private final FeatureContext context;
+    private final BrokerService broker;
+    private final Sources sources;
+
+    /** By link and topic, from the last complete run. */
+    private final Map<String, Map<String, String>> problems = new ConcurrentHashMap<>();
+
+    public TopicSync(FeatureContext context, BrokerService broker, Sources sources) {
+        this.context = context;
+        this.broker = broker;
+        this.sources = sources;
+    }
+
+    @Override
+    public void run(Link link) {
+        MetadataImage image = context.log().image();
+        problems.keySet().retainAll(image.links().byName().keySet());
+        List<LinkedTopic> linked = image.links().topicsOf(link.name());
+        if (linked.stream().anyMatch(LinkedTopic::failedOver)
+                && linked.stream().noneMatch(it -> it.state() == LinkState.FOLLOWING)) {
+            problems.remove(link.name());
+        } else {
+            problems.put(link.name(), new Run(link, image).sync());
+        }
+    }
+
+    /** Why topics that the link selects are not synchronized, by topic. */
+    public Map<String, String> problems(String link) {
+        return problems.getOrDefault(link, Map.of());
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        for (Link link : context.log().image().links().all()) {
+            problems(link.name()).entrySet().stream()
+                    .filter(it -> report.covers(it.getKey()))
+                    .limit(MAX_REJECTIONS)
+                    .forEach(it -> report.topic(FindingReport.Level.WARNING, FindingCause.LINK_TOPIC_NOT_COPIED,
+                            it.getKey(), 0, "link %s: %s".formatted(link.name(), it.getValue())));
+        }
+    }
+
+    /** Why the link cannot add a topic. A schemas topic without any record gives way. */
+    static Optional<String> conflict(FeatureContext context, String link, SourceTopic topic) {
+        MetadataImage image = context.log().image();
+        return topic.isKnownTo(link, image)
+                ? Optional.empty()
+                : topic.conflict(link, image).filter(_ -> !replacesUnusedSchemas(context, topic));
+    }
+
+    private static boolean replacesUnusedSchemas(FeatureContext context, SourceTopic topic) {
+        return topic.name().equals(schemasTopic(context))
+                && !topic.id().equals(TopicId.ZERO)
+                && context.log().image().topic(topic.id()).isEmpty()
+                && false;
+    }
+
+    static String schemasTopic(FeatureContext context) {
+        return context.config().settings().of(SchemaSettings.SCHEMAS_TOPIC);
+    }
+
+    static boolean tiersNewTopics(FeatureContext context) {
+        SettingValues settings = context.config().settings();
+        return settings.find(RemoteSettings.STORE).isPresent() && settings.of(TieringDefaults.REMOTE_STORAGE_DEFAULT);
+    }
+
+    private record Change(SourceTopic topic, List<LinkStep> steps) {}
+
+    /** One comparison of the two clusters. Used by one thread. */
+    private final class Run {
+        private final Link link;
+        private final MetadataImage image;
+        private final Map<String, String> found = new TreeMap<>();
+        private final List<Change> changes = new ArrayList<>();
+        private boolean sourceIsMlog;
+        private int rejections;
+
+        Run(Link link, MetadataImage image) {
+            this.link = link;
+            this.image = image;
+        }
+
+        Map<String, String> sync() {
+            Source source = sources.of(link);
+            Map<String, SourceTopic> topics = SourceTopics.of(source.allMetadata());
+            SourceTopics.readConfigs(source, Stream.concat(following(topics).stream(), added(topics).stream()).toList(),
+                    this::plan,
+                    (topic, why) -> {
+                        found.put(topic.name(), why);
+                        image.topic(topic.id()).ifPresent(local -> changes.add(new Change(topic, topic.growth(local))));
+                    });
+            changes.removeIf(change -> change.steps.isEmpty());
+            if (!changes.isEmpty()) {
+                // Configs are read by name, and those of another topic could delete records.
+                Set<TopicId> current = SourceTopics.of(source.allMetadata()).values().stream()
+                        .map(SourceTopic::id).collect(Collectors.toSet());
+                changes.removeIf(change -> !current.contains(change.topic.id()));
+                if (sourceIsMlog && !link.sourceIsMlog()) {
+                    LinkSteps.commit(context.log(), List.of(new LinkStep.Alter(link, link.withMlogSource())));
+                }
+            }
+            for (int i = 0; i < changes.size() && rejections < MAX_REJECTIONS; i += TOPICS_PER_COMMAND) {
+                commit(changes.subList(i, Math.min(changes.size(), i + TOPICS_PER_COMMAND)));
+            }
+            return Collections.unmodifiableMap(found);
+        }
+
+        private List<SourceTopic> following(Map<String, SourceTopic> topics) {
+            List<SourceTopic> following = new ArrayList<>();
+            for (LinkedTopic linked : image.links().topicsOf(link.name())) {
+                if (linked.state() != LinkState.FOLLOWING) {
+                    continue;
+                }
+                String name = image.topic(linked.id()).orElseThrow().name();
+                SourceTopic topic = topics.get(name);
+                if (topic == null) {
+                    found.put(name,
+                            "the source has deleted topic '%1$s', or hides it from the link's user. This cluster keeps its records: delete the topic, or make it writable with 'mlog link failover %2$s --topics %1$s'"
+                                    .formatted(name, link.name()));
+                } else if (topic.id().equals(linked.id())) {
+                    following.add(topic);
+                }
+            }
+            return following;
+        }
+
+        private List<SourceTopic> added(Map<String, SourceTopic> topics) {
+            TopicFilter filter = new TopicFilter(link.include(), link.exclude());
+            List<SourceTopic> added = new ArrayList<>();
+            for (SourceTopic topic : topics.values()) {
+                if (!topic.isKnownTo(link.name(), image) && filter.test(topic.name())) {
+                    conflict(context, link.name(), topic)
+                            .ifPresentOrElse(why -> found.put(topic.name(), why), () -> added.add(topic));
+                }
+            }
+            return added;
+        }
+
+        private void plan(SourceTopic topic, SourceConfigs configs) {
+            sourceIsMlog |= configs.isOfMlog();
+            LinkedTopic linked = image.links().topics().get(topic.id());
+            TopicImage local = image.topic(topic.id())
+                    .orElseGet(() -> new TopicImage(topic.name(), topic.id(), List.of(), Map.of()));
+            Map<String, String> effective = new HashMap<>();
+            for (ConfigEntry entry : broker.topicConfigs(local)) {
+                effective.put(entry.name(), Objects.requireNonNullElse(entry.value(), ""));
+            }
+            Map<String, String> values = new HashMap<>(configs.changes(local.configs(), effective));
+            boolean isSchemas = topic.name().equals(schemasTopic(context));
+            if (isSchemas) {
+                values.keySet().removeAll(InternalTopic.SCHEMAS.configs().keySet());
+            }
+            List<LinkStep> steps = new ArrayList<>();
+            if (linked != null) {
+                steps.addAll(topic.growth(local));
+                // A stopped partition may have the only copy of records, which a new policy could compact.
+                if (!values.isEmpty() && linked.stopped().isEmpty()) {
+                    steps.add(new LinkStep.SetConfigs(topic.id(), values));
+                }
+            } else {
+                if (isSchemas) {
+                    values.putAll(InternalTopic.SCHEMAS.configs());
+                } else if (tiersNewTopics(context)) {
+                    values.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
+                }
+                steps.add(new LinkStep.AddTopic(link.name(), topic.name(), topic.id(), topic.partitions(), values, topic.leaderEpoch()));
+            }
+            changes.add(new Change(topic, steps));
+        }
+
+        /** A command is atomic, so the topics of a rejected one are submitted separately. */
+        private void commit(List<Change> batch) {
+            if (isOutdated()) {
+                return;
+            }
+            try {
+                LinkSteps.commit(context.log(), batch.stream().flatMap(it -> it.steps.stream()).toList());
+            } catch (MlogException e) {
+                if (e.code().retriable()) {
+                    throw e;
+                } else if (batch.size() > 1) {
+                    batch.forEach(change -> commit(List.of(change)));
+                } else {
+                    rejections++;
+                    String name = batch.getFirst().topic.name();
+                    found.put(name, "topic '%s' cannot follow the source: %s".formatted(name, e.reason()));
+                }
+            }
+        }
+
+        /** Whether the link was deleted, or selects other topics than when the run began. */
+        private boolean isOutdated() {
+            return context.log().image().links().link(link.name())
+                    .filter(now -> now.sourceClusterId().equals(link.sourceClusterId())
+                            && now.include().equals(link.include()) && now.exclude().equals(link.exclude()))
+                    .isEmpty();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.mlog.cli.link;
+
+import io.mlog.cli.cluster.Confirmation;
+import io.mlog.cli.terminal.OutputOption;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** What the commands that change a link's definition have in common. */
+final class ChangeOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Parameters(paramLabel = "LINK", description = "Name of the link.")
+    String name = "";
+
+    @Option(names = "--dry-run", description = "Check and show the changes, but change nothing.")
+    boolean dryRun;
+
+    /** Prints the changes of a request that needs no confirmation. */
+    int show(OutputOption output, List<String> changes, String state) {
+        String result = dryRun || changes.isEmpty() ? "nothing was changed" : "link %s is %s".formatted(name, state);
+        output.tell(
+                Stream.concat(changes.stream(), Stream.of(result)).collect(Collectors.joining("\n")),
+                "link", name, "changes", changes, "changed", !dryRun && !changes.isEmpty());
+        return 0;
+    }
+
+    /**
+     * Shows the changes of a dry run, asks unless {@code yes}, and then sends the real request.
+     *
+     * @param request takes whether it is a dry run
+     */
+    int confirmAndRun(OutputOption output, boolean yes, Function<Boolean, List<String>> request, String nothing, String done)
+            throws IOException {
+        List<String> changes = request.apply(true);
+        output.tell(changes.isEmpty() ? nothing : String.join("\n", changes), "link", name, "changes", changes);
+        if (dryRun || changes.isEmpty()) {
+            return 0;
+        }
+        if (!yes && !confirmed()) {
+            return 1;
+        }
+        boolean changed = !request.apply(false).isEmpty();
+        output.tell(changed ? done : nothing, "link", name, "changed", changed);
+        return 0;
+    }
+
+    boolean confirmed() throws IOException {
+        PrintWriter err = command.commandLine().getErr();
+        boolean agreed = Confirmation.ask(err, line -> err.println("mlog: " + line));
+        err.flush();
+        return agreed;
+    }
+}

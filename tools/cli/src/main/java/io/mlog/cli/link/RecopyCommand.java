@@ -1,0 +1,41 @@
+package io.mlog.cli.link;
+
+import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.RecopyLink;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Copies the stopped partitions of a link again. */
+@Command(
+        name = "recopy",
+        description = {"Truncate the stopped partitions of a link, and copy them again.", "Each replica first saves the records that the source may lack in *-cut-*.log files. The command shows the partitions and asks for confirmation."},
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog link recopy old --dry-run", "  mlog link recopy old --topics orders"})
+final class RecopyCommand implements Callable<Integer> {
+    @Mixin private BrokerOptions connect = new BrokerOptions();
+    @Mixin private OutputOption output = new OutputOption();
+    @Mixin private ChangeOptions link = new ChangeOptions();
+
+    @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Option(names = "--topics", paramLabel = "REGEX", description = "Only the topics whose whole name matches. Can be repeated.")
+    private List<String> topics = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            return link.confirmAndRun(output, yes,
+                    dryRun -> admin.links().recopy(new RecopyLink.Request(link.name, SourceOptions.patterns(topics), dryRun)),
+                    "no selected partition of link %s is stopped".formatted(link.name), "the partitions are being copied again");
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.mlog.cli.link;
+
+import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.AlterLink;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Resumes a link. */
+@Command(
+        name = "resume",
+        description = {"Continue a paused link, and restart its stopped partitions.", "A partition stops again if the cause remains."},
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog link resume old"})
+final class ResumeCommand implements Callable<Integer> {
+    @Mixin private BrokerOptions connect = new BrokerOptions();
+    @Mixin private OutputOption output = new OutputOption();
+    @Mixin private ChangeOptions link = new ChangeOptions();
+
+    @Override
+    public Integer call() {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            return link.show(output, admin.links().alter(AlterLink.Request.pausing(link.name, false, link.dryRun)), "resumed");
+        }
+    }
+}
