@@ -10,8 +10,13 @@ import java.util.Set;
  *
  * @param topics by name
  * @param version rises with every change
+ * @param linked whether the cluster has a link, so that members may arrive from another cluster
  */
-public record GroupTopics(long version, Map<String, Topic> topics) {
+public record GroupTopics(long version, Map<String, Topic> topics, boolean linked) {
+    public GroupTopics(long version, Map<String, Topic> topics) {
+        this(version, topics, false);
+    }
+
     public GroupTopics {
         topics = Map.copyOf(topics);
     }

@@ -30,7 +30,7 @@ final class SubscribableTopics {
         if (!racksNow.equals(racks)) {
             changes.addAll(TopicChange.between(MetadataImage.EMPTY, image));
         }
-        boolean news = false;
+        boolean news = isLinked(image) != isLinked(seen);
         for (TopicChange change : changes) {
             if (change.after() == null) {
                 topics.remove(change.name());
@@ -42,7 +42,7 @@ final class SubscribableTopics {
         }
         seen = image;
         racks = racksNow;
-        return news ? Optional.of(new GroupTopics(image.appliedIndex(), topics)) : Optional.empty();
+        return news ? Optional.of(new GroupTopics(image.appliedIndex(), topics, isLinked(image))) : Optional.empty();
     }
 
     private static GroupTopics.Topic see(TopicImage topic, Map<Integer, String> racks) {
@@ -71,5 +71,9 @@ final class SubscribableTopics {
             }
         }
         return racks;
+    }
+
+    private static boolean isLinked(MetadataImage image) {
+        return !image.links().byName().isEmpty();
     }
 }

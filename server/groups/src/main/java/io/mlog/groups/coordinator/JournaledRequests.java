@@ -44,6 +44,7 @@ final class JournaledRequests {
     private final GroupAdmission admission;
     private final MemberAdmission members;
     private final ShareAdmission shares;
+    private final Supplier<TopicDirectory> topics;
 
     JournaledRequests(
             GroupCoordinator coordinator,
@@ -52,6 +53,7 @@ final class JournaledRequests {
             ShareAdmission shares,
             Supplier<TopicDirectory> topics) {
         this.shares = shares;
+        this.topics = topics;
         this.admission = admission;
         this.members = new MemberAdmission(coordinator, admission, topics);
         this.coordinator = coordinator;
@@ -95,6 +97,7 @@ final class JournaledRequests {
             ConsumerGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), request.instanceId());
         return members.heartbeat(request, caller)
+                .thenApply(answer -> answer.setErrorCode(forMovedMember(request.memberEpoch(), answer.errorCode())))
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -110,6 +113,10 @@ final class JournaledRequests {
             StreamsGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), request.instanceId());
         return members.heartbeat(request, caller)
+                .thenApply(answer -> {
+                    answer.data().setErrorCode(forMovedMember(request.memberEpoch(), answer.data().errorCode()));
+                    return answer;
+                })
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -125,6 +132,7 @@ final class JournaledRequests {
             ShareGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), null);
         return shares.heartbeat(request, caller)
+                .thenApply(answer -> answer.setErrorCode(forMovedMember(request.memberEpoch(), answer.errorCode())))
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -134,6 +142,15 @@ final class JournaledRequests {
                                 failure == null && answer.errorCode() == Errors.NONE.code());
                     }
                 });
+    }
+
+    /**
+     * A member that joined on the source of a link finds no group of its type here. Java clients
+     * stop at GROUP_ID_NOT_FOUND, but join again after UNKNOWN_MEMBER_ID.
+     */
+    private short forMovedMember(int memberEpoch, short error) {
+        return memberEpoch > 0 && error == Errors.GROUP_ID_NOT_FOUND.code() && topics.get().isLinked()
+                ? Errors.UNKNOWN_MEMBER_ID.code() : error;
     }
 
     private void beats(String group, String member, int epoch, @Nullable String instance) {

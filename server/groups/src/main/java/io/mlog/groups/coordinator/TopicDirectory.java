@@ -11,17 +11,23 @@ import org.apache.kafka.common.Uuid;
 /** The cluster's topics by name and by id, as of one view. Immutable. */
 final class TopicDirectory {
     private final long version;
+    private final boolean linked;
     private final Map<String, GroupTopics.Topic> byName;
     private final Map<Uuid, String> names = new HashMap<>();
 
     TopicDirectory(GroupTopics topics) {
         version = topics.version();
+        linked = topics.linked();
         byName = topics.topics();
         byName.forEach((name, topic) -> names.put(uuid(topic.id()), name));
     }
 
     long version() {
         return version;
+    }
+
+    boolean isLinked() {
+        return linked;
     }
 
     Optional<String> name(Uuid id) {

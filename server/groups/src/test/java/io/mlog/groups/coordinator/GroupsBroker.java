@@ -52,6 +52,7 @@ final class GroupsBroker implements AutoCloseable {
     private final Map<String, GroupTopics.Topic> topics = new LinkedHashMap<>();
     private final CompletableFuture<Throwable> bug = new CompletableFuture<>();
     private long topicsVersion;
+    private boolean linked;
 
     /** A broker that leads nothing yet. */
     GroupsBroker(MemoryLogs logs, GroupsConfig config) {
@@ -102,9 +103,14 @@ final class GroupsBroker implements AutoCloseable {
         tellTopics();
     }
 
+    void link() {
+        linked = true;
+        tellTopics();
+    }
+
     private void tellTopics() {
         topicsVersion++;
-        groups.metadataChanged(new GroupTopics(topicsVersion, topics));
+        groups.metadataChanged(new GroupTopics(topicsVersion, topics, linked));
     }
 
     /** Leads everything from now on, and has loaded it. */
