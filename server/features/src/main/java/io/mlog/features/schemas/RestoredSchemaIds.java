@@ -44,4 +44,9 @@ public final class RestoredSchemaIds implements RestoreContext.SchemaIds {
         }
         return batch.build();
     }
+
+    /** The IDs that were noted. */
+    public io.mlog.core.metadata.image.SchemaIds highest() {
+        return SchemasTopic.reservation(ids.byContext());
+    }
 }

@@ -5,6 +5,8 @@ import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.LinkState;
+import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -340,6 +342,14 @@ final class SchemasTopic implements RegistryLog {
                     notPermitted(
                             "the schema registry is read-only on this broker (schema-registry=read)"));
         }
+        LinksImage links = topics.metadata().links();
+        TopicId id = topicId();
+        if (!links.isWritable(id)) {
+            return CompletableFuture.failedFuture(notPermitted(links.fencedBy(id)
+                    .map("the schema registry is read-only, because it was cut over to cluster %s: send changes to that cluster"::formatted)
+                    .orElseGet(() -> "the schema registry is read-only, because %s belongs to link %s: send changes to the registry of the link's source"
+                            .formatted(topic(), links.topic(id).orElseThrow().link()))));
+        }
         return creation.topic()
                 .thenAccept(topic -> {
                     TopicSettings settings = TopicSettings.of(topic, Map.of());
@@ -351,6 +361,20 @@ final class SchemasTopic implements RegistryLog {
                 });
     }
 
+    /** A link truncates only a FOLLOWING topic, and raises the leader epoch before and after. */
+    @Override
+    public int truncationEpoch() {
+        MetadataImage image = topics.metadata();
+        return image.links().topic(topicId())
+                .flatMap(linked -> linked.state() == LinkState.FOLLOWING
+                        ? image.partition(partition).map(PartitionImage::leaderEpoch) : Optional.of(linked.promotionEpoch()))
+                .orElse(0);
+    }
+
+    private TopicId topicId() {
+        return topics.metadata().topic(topic()).map(TopicImage::id).orElse(TopicId.ZERO);
+    }
+
     @Override
     public int highestReserved(String context) {
         return broker.log().image().schemaIds().highest(context);
@@ -358,12 +382,14 @@ final class SchemasTopic implements RegistryLog {
 
     @Override
     public CompletableFuture<Void> reserve(Map<String, Integer> highestIds) {
+        return submit(new MetadataCommand.RaiseSchemaIds(reservation(highestIds)));
+    }
+
+    static SchemaIds reservation(Map<String, Integer> highestIds) {
         Map<String, Integer> named = new HashMap<>(highestIds);
         int floor = Objects.requireNonNullElse(named.remove(IdMarks.FLOOR), 0);
         // Merging limits the size of the command.
-        return submit(
-                new MetadataCommand.RaiseSchemaIds(
-                        SchemaIds.NONE.with(new SchemaIds(floor, named))));
+        return SchemaIds.NONE.with(new SchemaIds(floor, named));
     }
 
     @Override

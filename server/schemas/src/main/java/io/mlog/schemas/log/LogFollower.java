@@ -49,6 +49,7 @@ public final class LogFollower {
     private final TopicLoads loads;
 
     private TopicId topicId = TopicId.ZERO;
+    private int truncationEpoch;
     private long nextOffset;
     private boolean loaded;
     private long readMs;
@@ -170,6 +171,11 @@ public final class LogFollower {
     }
 
     private void read(long deadlineMs) {
+        int epoch = log.truncationEpoch();
+        if (epoch != truncationEpoch) {
+            truncationEpoch = epoch;
+            reset(0);
+        }
         worker.whenDone(
                 log.read(nextOffset),
                 (page, failure) -> {

@@ -63,6 +63,11 @@ public interface RegistryLog {
     /** Whether that topic exists and has {@code schema.validation=full}. */
     boolean validatesFully(String topic);
 
+    /** A number that changes whenever a link may have replaced committed records. */
+    default int truncationEpoch() {
+        return 0;
+    }
+
     /** The log start offset. */
     CompletableFuture<Long> startOffset();
 

@@ -3,6 +3,8 @@ package io.mlog.schemas.state;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,5 +43,10 @@ public final class HighestIds {
         return raised.markedContexts().stream()
                 .map(each -> LogRecords.highestId(raised, each))
                 .toList();
+    }
+
+    /** The highest ID of each context. */
+    public Map<String, Integer> byContext() {
+        return highest.markedContexts().stream().collect(Collectors.toMap(context -> context, highest::highestId));
     }
 }
