@@ -93,6 +93,7 @@ public enum FindingCause {
     TAKE_OVER_HELD,
 
     // Links
+    LINK_ACCESS_OMITTED,
     LINK_NOT_COPYING,
     LINK_TOPIC_NOT_COPIED,
     LINK_STOPPED,

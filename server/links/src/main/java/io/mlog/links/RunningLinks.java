@@ -11,6 +11,8 @@ import io.mlog.links.setup.LinkDeletion;
 import io.mlog.links.setup.Recopy;
 import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Sources;
+import io.mlog.links.sync.AccessSync;
+import io.mlog.links.sync.GroupSync;
 import io.mlog.metrics.Samples;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.CreateLink;
@@ -42,6 +44,7 @@ final class RunningLinks implements Feature, LinkService {
     private final Sources sources;
     private final LinkFetchers fetchers;
     private final LinkProgress progress;
+    private final GroupSync groups;
     private final LinkRequests requests;
     private final SyncRounds rounds;
     private volatile boolean closed;
@@ -64,6 +67,9 @@ final class RunningLinks implements Feature, LinkService {
         requests.on(DeleteLink.Request.class, new LinkDeletion(context)::delete);
         tasks.add(new KeyRotation(context, sources));
         tasks.add(topics);
+        groups = new GroupSync(context, services, sources, progress);
+        AccessSync access = new AccessSync(context, sources);
+        tasks.addAll(List.of(groups, access));
 
         rounds = new SyncRounds(
                 () -> context.log().image().links(),
@@ -72,6 +78,7 @@ final class RunningLinks implements Feature, LinkService {
                 tasks);
         Executor cleanup = workers.coalescing("mlog-link-cleanup", OnFailure.LOG);
         context.timer().every(SYNC_MS, () -> {
+            groups.prune();
             rounds.start();
             cleanup.execute(sources::closeDeleted);
         });

@@ -23,7 +23,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** ACLs as Kafka's requests write and choose them. */
-final class KafkaAcls {
+public final class KafkaAcls {
     /** The answer to every request about ACLs while {@code acls} is off. */
     static final Refusal DISABLED =
             new Refusal(
@@ -40,7 +40,7 @@ final class KafkaAcls {
     }
 
     /** Throws {@link MlogException} INVALID_REQUEST for what cannot be a rule here. */
-    static Acl of(AclCreation creation) {
+    public static Acl of(AclCreation creation) {
         PatternType pattern = PatternType.fromCode(creation.resourcePatternType());
         AclPermissionType permission = AclPermissionType.fromCode(creation.permissionType());
         if (!pattern.isSpecific()) {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * compressed set of messages, becomes one v2 batch with the same offsets, timestamps and codec, and
  * without a leader epoch. Any thread.
  */
-final class LegacyBatches {
+public final class LegacyBatches {
     private static final int CHUNK_BYTES = 16 << 10;
 
     /** A growing array needs three times its content, and the converted batch is held twice. */
@@ -32,7 +32,7 @@ final class LegacyBatches {
 
     private LegacyBatches() {}
 
-    static boolean isLegacy(ByteBuffer records, int at) {
+    public static boolean isLegacy(ByteBuffer records, int at) {
         byte magic = BatchHeader.magic(records, at);
         return magic == RecordBatch.MAGIC_VALUE_V0 || magic == RecordBatch.MAGIC_VALUE_V1;
     }
@@ -44,7 +44,7 @@ final class LegacyBatches {
      * @param fromOffset earlier records are omitted, because compaction moves the start of a set
      * @throws MlogException CORRUPT_MESSAGE, or a failure of {@link Room#take}
      */
-    static ByteBuffer convert(ByteBuffer records, long fromOffset, Room room) {
+    public static ByteBuffer convert(ByteBuffer records, long fromOffset, Room room) {
         ByteArrayOutputStream converted = new ByteArrayOutputStream();
         int at = records.position();
         while (converted.size() < CHUNK_BYTES && BatchCopy.isWhole(records, at) && isLegacy(records, at)) {

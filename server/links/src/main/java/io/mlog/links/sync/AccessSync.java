@@ -1,0 +1,97 @@
+package io.mlog.links.sync;
+
+import io.mlog.core.access.AccessEdit;
+import io.mlog.core.links.AccessCopy;
+import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLimits;
+import io.mlog.features.FeatureContext;
+import io.mlog.links.LinkSteps;
+import io.mlog.links.LinkTask;
+import io.mlog.links.source.Source;
+import io.mlog.links.source.Sources;
+import io.mlog.model.FindingCause;
+import io.mlog.model.Principals;
+import io.mlog.services.Caller;
+import io.mlog.services.FindingReport;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Copies ACLs and quotas, as {@link AccessCopy} decides. Runs on the controller. Thread-safe. */
+public final class AccessSync implements LinkTask {
+    private final FeatureContext context;
+    private final Sources sources;
+
+    /** By link, a sentence about the entries that mlog cannot store. */
+    private final Map<String, String> omissions = new ConcurrentHashMap<>();
+
+    public AccessSync(FeatureContext context, Sources sources) {
+        this.context = context;
+        this.sources = sources;
+    }
+
+    /** Sentences about the source's ACLs and quotas that would not be copied. Blocks. */
+    public static List<String> notCopied(Source source) {
+        SourceAccess access = new SourceAccess(source);
+        access.acls();
+        access.quotas();
+        return access.unsupported();
+    }
+
+    @Override
+    public void run(Link link) {
+        String name = link.name();
+        MetadataImage before = context.log().image();
+        if (link.paused() || !AccessCopy.continues(before, name)) {
+            omissions.remove(name);
+            return;
+        }
+        Source source = sources.of(link);
+        source.checkClusterId();
+        SourceAccess access = new SourceAccess(source);
+        access.acls().ifPresent(acls -> {
+            // A cutover may have set or lifted its fence during the read.
+            MetadataImage image = context.log().image();
+            apply(name, AccessCopy.acls(acls, image.access().acls(), image.links().copiedBy(name).acls(),
+                    acl -> AccessCopy.follows(before, name, acl) && AccessCopy.follows(image, name, acl)));
+        });
+        access.quotas().ifPresent(quotas -> {
+            MetadataImage image = context.log().image();
+            apply(name, AccessCopy.quotas(quotas, image.access(), image.links().copiedBy(name)));
+        });
+        List<String> unsupported = access.unsupported();
+        omissions.compute(name, (_, _) -> unsupported.isEmpty() ? null
+                : "Link %s omits %d of the source's ACLs and quotas. %s".formatted(name, unsupported.size(), unsupported.getFirst()));
+    }
+
+    private void apply(String link, List<AccessEdit> edits) {
+        Caller broker = context.callers().caller(Principals.NODE, "127.0.0.1");
+        for (int from = 0; from < edits.size(); from += MetadataLimits.CHANGES_AT_ONCE) {
+            List<AccessEdit> some = edits.subList(from, Math.min(edits.size(), from + MetadataLimits.CHANGES_AT_ONCE));
+            LinkSteps.commit(context.log(), List.of(new LinkStep.CopyAccess(link, some)));
+            some.forEach(edit -> audit(broker, " for link " + link, edit));
+        }
+    }
+
+    private static void audit(Caller broker, String origin, AccessEdit edit) {
+        switch (edit) {
+            case AccessEdit.AddAcl(var acl) -> broker.changed("add", "ACL " + acl + origin);
+            case AccessEdit.RemoveAcl(var acl) -> broker.changed("remove", "ACL " + acl + origin);
+            case AccessEdit.SetQuota(var entity, var key, var value) -> broker.changed("set", "quota %s=%s of %s%s".formatted(key.kafkaName(), value, entity, origin));
+            case AccessEdit.RemoveQuota(var entity, var key) -> broker.changed("remove", "quota %s of %s%s".formatted(key.kafkaName(), entity, origin));
+            case AccessEdit.SetCredential _, AccessEdit.RemoveCredential _ -> throw new IllegalArgumentException("a link copies no users");
+        }
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        omissions.keySet().retainAll(context.log().image().links().byName().keySet());
+        if (!omissions.isEmpty()) {
+            report.cluster(FindingReport.Level.ADVICE, FindingCause.LINK_ACCESS_OMITTED,
+                    String.join(" ", new TreeMap<>(omissions).values()) + " Create replacements before the cutover, with mlog acl add or mlog quota set.");
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package io.mlog.links.sync;
+
+import io.mlog.core.links.OffsetCopy;
+import io.mlog.core.links.OffsetCopy.Offset;
+import io.mlog.core.links.OffsetCopy.Partition;
+import io.mlog.core.links.OffsetCopy.Seen;
+import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.LinkState;
+import io.mlog.core.metadata.image.LinkedTopic;
+import io.mlog.features.FeatureContext;
+import io.mlog.links.LinkSteps;
+import io.mlog.links.copy.LinkProgress;
+import io.mlog.links.sync.GroupOffsets.Group;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeLinkedPartitions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * One pass over the groups of a link, a few groups at a time. The failure of one group does not
+ * stop the others. One thread; every method blocks.
+ */
+final class GroupRound {
+    private static final int GROUPS_AT_ONCE = 16;
+
+    private final FeatureContext context;
+    private final Link link;
+    private final LinkProgress progress;
+    private final OffsetHistory history;
+    private final SourceBrokers brokers;
+    private final GroupOffsets source;
+    private final GroupOffsets local;
+    private final List<MlogException> failures = new ArrayList<>();
+    private Map<TopicPartition, DescribeLinkedPartitions.Partition> leaders = Map.of();
+    private boolean leadersAreFresh;
+
+    /** What a pass does with the offsets that differ. */
+    enum Mode {
+        COPY,
+        /** Also fails for a group with offsets in an open transaction. */
+        COPY_SETTLED,
+        /** Only records which groups have moved. */
+        OBSERVE
+    }
+
+    /** A group's partitions as they were read, and the offsets that were then committed. */
+    record Result(String group, boolean hasMembers, List<Partition> partitions, OffsetCopy copy) {
+        Offset localOffset(Partition partition) {
+            return copy.commits().getOrDefault(partition.name(), partition.local());
+        }
+    }
+
+    GroupRound(LocalCoordinators here, SourceBrokers brokers, Link link, LinkProgress progress, OffsetHistory history, Predicate<String> topics) {
+        this.context = here.context();
+        this.link = link;
+        this.progress = progress;
+        this.history = history;
+        this.brokers = brokers;
+        source = new GroupOffsets(brokers, topics.and(name -> linked(name).isPresent()));
+        local = new GroupOffsets(here, topics);
+        history.retain(group -> source.find(group).isPresent());
+    }
+
+    /** After a failover, the same offset may name different records in the two clusters. */
+    static boolean takesOffsets(LinkedTopic topic) {
+        return !topic.failedOver() && !topic.rolledBack();
+    }
+
+    /** Handles up to {@code count} groups from that name on, and returns the name of the next. */
+    Optional<String> copy(String first, int count, Mode mode, Consumer<Result> results) {
+        List<Group> groups = source.from(first);
+        inBatches(groups.subList(0, Math.min(count, groups.size())), batch -> {
+            var there = source.read(batch, mode == Mode.COPY_SETTLED);
+            var here = local.read(batch, false);
+            leadersAreFresh = false;
+            forEach(batch, group -> {
+                List<Partition> partitions = partitions(group, offsets(there, group), offsets(here, group));
+                if (!partitions.isEmpty()) {
+                    results.accept(copy(group, partitions, mode));
+                }
+            });
+        });
+        return groups.stream().skip(count).map(Group::name).findFirst();
+    }
+
+    private Result copy(Group group, List<Partition> partitions, Mode mode) {
+        String name = group.name();
+        local.requireSameKind(group);
+        boolean hasMembers = local.find(name).filter(Group::hasMembers).isPresent();
+        boolean joined = hasMembers || (everJoined(group) && !history.of(name).everJoined());
+        OffsetCopy copy = OffsetCopy.decide(hasMoved(name), joined, partitions);
+        if (mode == Mode.OBSERVE) {
+            copy = new OffsetCopy(copy.moved(), Map.of());
+        }
+        record(name, copy.moved());
+        Result result = new Result(name, hasMembers, partitions, copy);
+        remember(group, result, false);
+        try {
+            local.write(group, copy.commits());
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.NON_EMPTY_GROUP) {
+                throw e;
+            }
+            record(name, true);
+            return new Result(name, true, partitions, new OffsetCopy(true, Map.of()));
+        }
+        remember(group, result, true);
+        return result;
+    }
+
+    /** Sets the local offsets on the source. A group that never moved keeps its progress there. */
+    void copyBack() {
+        inBatches(local.from(""), batch -> {
+            var here = local.read(batch, true);
+            var there = source.read(batch, false);
+            forEach(batch, group -> {
+                Map<TopicPartition, Offset> returned = new HashMap<>(offsets(here, group));
+                if (returned.isEmpty()) {
+                    return;
+                }
+                source.requireSameKind(group);
+                offsets(there, group).forEach((partition, old) -> {
+                    long offset = returned.getOrDefault(partition, old).offset();
+                    if (offset == old.offset() || (offset < old.offset() && !hasMoved(group.name()))) {
+                        returned.remove(partition);
+                    }
+                });
+                // The source does not know the leader epochs of this cluster.
+                returned.replaceAll((_, offset) -> offset.withoutEpoch());
+                source.write(group, returned);
+            });
+        });
+    }
+
+    /** One for each group that failed. */
+    List<MlogException> failures() {
+        return failures;
+    }
+
+    private List<Partition> partitions(Group group, Map<TopicPartition, Offset> there, Map<TopicPartition, Offset> here) {
+        // An outdated high watermark would undo what a later round has copied.
+        if (!leadersAreFresh && there.entrySet().stream().anyMatch(each -> each.getValue().offset() > highWatermark(each.getKey()))) {
+            leaders = progress.of(link);
+            leadersAreFresh = true;
+        }
+        Map<TopicPartition, Seen> seen = history.of(group.name()).offsets();
+        List<Partition> partitions = new ArrayList<>();
+        new TreeMap<>(there).forEach((name, offset) -> linked(name.topic()).ifPresent(topic -> {
+            boolean promoted = topic.state() != LinkState.FOLLOWING;
+            if (context.log().image().partition(name).isEmpty() || !(promoted || topic.copies(name.partition()))) {
+                return;
+            }
+            long end = promoted ? topic.cutoverOffset(name.partition()) : highWatermark(name);
+            if (end < 0) {
+                throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE,
+                        "the offsets of group '%s' wait for a leader of %s in this cluster".formatted(group.name(), name));
+            }
+            partitions.add(new Partition(name, promoted, end, offset, here.getOrDefault(name, Offset.ABSENT), Optional.ofNullable(seen.get(name))));
+        }));
+        return partitions;
+    }
+
+    private Optional<LinkedTopic> linked(String topic) {
+        return context.log().image().links().topic(brokers.topicId(topic))
+                .filter(found -> found.link().equals(link.name()) && takesOffsets(found));
+    }
+
+    private long highWatermark(TopicPartition partition) {
+        var leader = leaders.get(partition);
+        return leader == null ? -1 : leader.highWatermark();
+    }
+
+    private void remember(Group group, Result result, boolean committed) {
+        Map<TopicPartition, Seen> seen = new HashMap<>(history.of(group.name()).offsets());
+        seen.keySet().removeIf(partition -> linked(partition.topic()).isEmpty());
+        for (Partition each : result.partitions()) {
+            long after = result.localOffset(each).offset();
+            seen.put(each.name(), new Seen(each.source().offset(), committed ? after : each.local().offset(), after));
+        }
+        history.put(group.name(), new OffsetHistory.Entry(everJoined(group), seen));
+    }
+
+    /** A share group has its protocol type from the first copy on. */
+    private boolean everJoined(Group group) {
+        return !group.isShare() && local.find(group.name()).filter(here -> !here.protocolType().isEmpty()).isPresent();
+    }
+
+    private boolean hasMoved(String group) {
+        return context.log().image().links().movedGroupsOf(link.name()).contains(group);
+    }
+
+    private void record(String group, boolean moved) {
+        if (moved != hasMoved(group)) {
+            LinkSteps.commit(context.log(), List.of(new LinkStep.MoveGroups(link.name(), moved ? Set.of(group) : Set.of(), moved ? Set.of() : Set.of(group))));
+        }
+    }
+
+    private void inBatches(List<Group> groups, Consumer<List<Group>> action) {
+        for (int from = 0; from < groups.size(); from += GROUPS_AT_ONCE) {
+            history.copying.lock();
+            try {
+                action.accept(groups.subList(from, Math.min(groups.size(), from + GROUPS_AT_ONCE)));
+            } finally {
+                history.copying.unlock();
+            }
+        }
+    }
+
+    private void forEach(List<Group> batch, Consumer<Group> action) {
+        for (Group group : batch) {
+            try {
+                action.accept(group);
+            } catch (MlogException e) {
+                if (e.code() == ErrorCode.NOT_READY || e.code() == ErrorCode.BROKER_NOT_AVAILABLE || e.code() == ErrorCode.REQUEST_TIMED_OUT) {
+                    throw e; // Every other group would wait for the same timeout.
+                }
+                failures.add(e);
+            }
+        }
+    }
+
+    private static Map<TopicPartition, Offset> offsets(Map<String, Supplier<Map<TopicPartition, Offset>>> read, Group group) {
+        return read.getOrDefault(group.name(), Map::of).get();
+    }
+}

@@ -1,0 +1,91 @@
+package io.mlog.links.sync;
+
+import io.mlog.core.access.AccessEdit;
+import io.mlog.core.access.AccessImage;
+import io.mlog.kafka.security.KafkaAcls;
+import io.mlog.links.source.Source;
+import io.mlog.model.Acl;
+import io.mlog.model.MlogException;
+import io.mlog.model.QuotaEntity;
+import io.mlog.model.QuotaKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/** Reads the ACLs and quotas of a source once. One thread; blocks. */
+final class SourceAccess {
+    private final Source source;
+    private final Set<String> unsupported = new TreeSet<>();
+
+    SourceAccess(Source source) {
+        this.source = source;
+    }
+
+    /** Empty if the source has no authorizer. */
+    Optional<Set<Acl>> acls() {
+        return offered(source.admin().describeAcls(AclBindingFilter.ANY).values(), "list the ACLs").map(bindings -> {
+            Set<Acl> acls = new TreeSet<>();
+            for (AclBinding each : bindings) {
+                try {
+                    acls.add(KafkaAcls.of(CreateAclsRequest.aclCreation(each)));
+                } catch (MlogException e) {
+                    unsupported.add("The ACL %s %s for %s on %s '%s' is not copied: %s.".formatted(each.entry().permissionType(),
+                            each.entry().operation(), each.entry().principal(), each.pattern().resourceType(), each.pattern().name(), e.reason()));
+                }
+            }
+            return acls;
+        });
+    }
+
+    /** Empty if the source does not support quotas. */
+    Optional<AccessImage> quotas() {
+        return offered(source.admin().describeClientQuotas(ClientQuotaFilter.all()).entities(), "list the quotas").map(quotas -> {
+            List<AccessEdit> edits = new ArrayList<>();
+            quotas.forEach((entity, values) -> values.forEach((key, value) -> {
+                try {
+                    edits.add(new AccessEdit.SetQuota(new QuotaEntity(name(entity, ClientQuotaEntity.USER), name(entity, ClientQuotaEntity.CLIENT_ID)), QuotaKey.ofKafkaName(key), value));
+                } catch (MlogException e) {
+                    unsupported.add("The quota %s=%s for %s is not copied, because mlog does not support it.".formatted(key, value,
+                            entity.entries().keySet().stream().sorted().map(type -> type + " " + name(entity, type).orElseThrow()).collect(Collectors.joining(", "))));
+                }
+            }));
+            return AccessImage.EMPTY.with(edits);
+        });
+    }
+
+    /** Sentences about the entries that were read and that mlog cannot store. */
+    List<String> unsupported() {
+        return List.copyOf(unsupported);
+    }
+
+    private static Optional<String> name(ClientQuotaEntity entity, String type) {
+        return entity.entries().containsKey(type)
+                ? Optional.of(Objects.requireNonNullElse(entity.entries().get(type), QuotaEntity.DEFAULT)) : Optional.empty();
+    }
+
+    private <T> Optional<T> offered(KafkaFuture<T> result, String what) {
+        try {
+            T value = source.await(result, what);
+            source.checkClusterId();
+            return Optional.of(value);
+        } catch (MlogException e) {
+            if (Stream.of(e.getSuppressed()).anyMatch(cause -> cause instanceof SecurityDisabledException || cause instanceof UnsupportedVersionException)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+}
