@@ -4,6 +4,7 @@ import io.mlog.config.SecurityConfig;
 import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.source.Source;
+import io.mlog.links.sync.AccessSync;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +61,7 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
         }
         report.optionally("the users", () -> checkUsers(acls));
         report.optionally("the features in use", () -> checkBrokerConfigs(hasAcls));
+        report.optionally("the ACLs and quotas", () -> report.warnings().addAll(AccessSync.notCopied(source)));
         if (ProducerIdRange.usesSharedIds(context.log().image())) {
             report.warnings().add("this cluster has assigned producer IDs that the source may also use: after you create the link, restart this cluster's running producers before they write to a linked topic");
         }

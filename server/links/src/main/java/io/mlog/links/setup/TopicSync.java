@@ -18,6 +18,7 @@ import io.mlog.links.LinkSteps;
 import io.mlog.links.LinkTask;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
+import io.mlog.links.sync.SchemaSync;
 import io.mlog.model.FindingCause;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.MlogException;
@@ -104,7 +105,7 @@ public final class TopicSync implements LinkTask {
         return topic.name().equals(schemasTopic(context))
                 && !topic.id().equals(TopicId.ZERO)
                 && context.log().image().topic(topic.id()).isEmpty()
-                && false;
+                && new SchemaSync(context).isUnused();
     }
 
     static String schemasTopic(FeatureContext context) {
@@ -211,6 +212,7 @@ public final class TopicSync implements LinkTask {
                 }
             } else {
                 if (isSchemas) {
+                    new SchemaSync(context).deleteIfUnused();
                     values.putAll(InternalTopic.SCHEMAS.configs());
                 } else if (tiersNewTopics(context)) {
                     values.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
