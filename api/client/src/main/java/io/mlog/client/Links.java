@@ -7,8 +7,10 @@ import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.VerifyLink;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Manages the links that copy topics from other clusters. {@link AdminClient#links} returns it.
@@ -44,6 +46,26 @@ public final class Links {
     /** Returns all links, without their topics. */
     public List<DescribeLinks.Link> list() {
         return call(new DescribeLinks.Request(Optional.empty())).links();
+    }
+
+    /**
+     * Compares the records and group offsets with the source, and returns the totals. Every record
+     * is read in both clusters.
+     *
+     * @param topics regular expressions for whole topic names; empty for all topics of the link
+     * @param progress receives the totals after each step
+     */
+    public VerifyLink.Response verify(String name, List<String> topics, java.util.function.Consumer<VerifyLink.Response> progress) {
+        VerifyLink.Response total = new VerifyLink.Response(0, 0, 0, 0, List.of(), List.of(), Optional.empty());
+        do {
+            VerifyLink.Response step = call(new VerifyLink.Request(name, topics, total.cursor()));
+            total = new VerifyLink.Response(total.partitions() + step.partitions(), total.records() + step.records(),
+                    total.compacted() + step.compacted(), total.groups() + step.groups(),
+                    Stream.concat(total.differences().stream(), step.differences().stream()).toList(),
+                    Stream.concat(total.notes().stream(), step.notes().stream()).toList(), step.cursor());
+            progress.accept(total);
+        } while (total.cursor().isPresent());
+        return total;
     }
 
     /** Returns one link with its topics, and what prevents a cutover. */

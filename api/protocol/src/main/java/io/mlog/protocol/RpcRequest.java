@@ -17,6 +17,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
         permits AbortInPartition.Request,
                 AbortTransaction.Request,
                 AdoptStore.Request,
+                VerifyLink.Request,
                 AlterAcls.Request,
                 AlterConfigs.Request,
                 AlterQuota.Request,

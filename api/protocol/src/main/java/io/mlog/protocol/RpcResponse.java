@@ -12,6 +12,7 @@ public sealed interface RpcResponse extends Message
         permits AbortInPartition.Response,
                 AbortTransaction.Response,
                 AdoptStore.Response,
+                VerifyLink.Response,
                 AlterAcls.Response,
                 AlterConfigs.Response,
                 AlterQuota.Response,

@@ -13,6 +13,7 @@ import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Sources;
 import io.mlog.links.sync.AccessSync;
 import io.mlog.links.sync.GroupSync;
+import io.mlog.links.verify.Verification;
 import io.mlog.metrics.Samples;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.CreateLink;
@@ -22,6 +23,7 @@ import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.VerifyLink;
 import io.mlog.rpc.LinkService;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
@@ -70,6 +72,7 @@ final class RunningLinks implements Feature, LinkService {
         groups = new GroupSync(context, services, sources, progress);
         AccessSync access = new AccessSync(context, sources);
         tasks.addAll(List.of(groups, access));
+        requests.on(VerifyLink.Request.class, new Verification(context, services.broker(), sources, groups)::verify);
 
         rounds = new SyncRounds(
                 () -> context.log().image().links(),

@@ -7,6 +7,7 @@ import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.VerifyLink;
 import io.mlog.services.Services;
 
 /** Sends the requests about links to the controller, and records their changes in the audit log. */
@@ -17,6 +18,7 @@ record LinkHandler(Services services, LinkService links) {
         requests.on(CreateLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "create", request.name()));
         requests.on(DeleteLink.Request.class, (request, call) -> change(request, call, request.dryRun(), request.deleteTopics() ? "delete with topics" : "delete", request.name()));
         requests.on(RecopyLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "recopy", request.name()));
+        requests.on(VerifyLink.Request.class, this::read);
         requests.on(DescribeLinks.Request.class, this::read);
         requests.on(DescribeLinkedPartitions.Request.class, this::onThisBroker);
     }

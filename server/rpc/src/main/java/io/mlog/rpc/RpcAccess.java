@@ -92,6 +92,7 @@ import io.mlog.protocol.ShareFetch;
 import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.protocol.StartBalance;
 import io.mlog.protocol.SyncUploads;
+import io.mlog.protocol.VerifyLink;
 import io.mlog.services.Caller;
 import io.mlog.services.ConfigService;
 import io.mlog.services.Login;
@@ -228,6 +229,7 @@ final class RpcAccess {
                     DeleteLink.Request _,
                     RecopyLink.Request _,
                     AdoptStore.Request _,
+                    VerifyLink.Request _,
                     ElectLeaders.Request _,
                     LeaveCluster.Request _,
                     CancelLeave.Request _,

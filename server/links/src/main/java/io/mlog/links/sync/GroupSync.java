@@ -39,8 +39,9 @@ public final class GroupSync implements LinkTask {
     private static final int MAX_NOTES = 20;
 
     /** How long a round is repeated while a coordinator loads or a transaction ends. */
-    private static final long PATIENCE_MS = 10_000;
-    private static final long RETRY_MS = 200;
+    private static final long PATIENCE_MS = 2_000;
+    private static final long COMPARISON_PATIENCE_MS = 10_000;
+    private static final long RETRY_MS = 50;
 
     private final FeatureContext context;
     private final LocalCoordinators local;
@@ -68,11 +69,14 @@ public final class GroupSync implements LinkTask {
         if (context.log().image().links().topicsOf(link.name()).stream().noneMatch(GroupRound::takesOffsets)) {
             return;
         }
+        retrying(PATIENCE_MS, () -> {
         GroupRound round = round(link, _ -> true);
         round.copy("", ALL, Mode.COPY, _ -> {});
         blockers.put(link.name(), round.failures().stream().filter(e -> !e.code().retriable()).limit(MAX_NOTES)
                 .map(e -> "Offsets cannot be copied, because %s.".formatted(e.reason())).toList());
         requireComplete(round.failures());
+        return true;
+        });
     }
 
     /** Why {@link #copyFinal} would fail, according to the last round. Does not block. */
@@ -87,7 +91,7 @@ public final class GroupSync implements LinkTask {
      */
     public List<String> copyFinal(Link link, Collection<String> topics) {
         Set<String> selected = Set.copyOf(topics);
-        return retrying(() -> {
+        return retrying(PATIENCE_MS, () -> {
             List<String> notes = new ArrayList<>();
             GroupRound round = round(link, topic -> selected.contains(topic) || isWritable(topic));
             round.copy("", ALL, Mode.COPY_SETTLED, result -> {
@@ -103,7 +107,7 @@ public final class GroupSync implements LinkTask {
 
     /** Sets the local offsets in these topics on the source, which must have all their records. */
     public void copyBack(Link link, Collection<String> topics) {
-        retrying(() -> {
+        retrying(PATIENCE_MS, () -> {
             // A group may have moved since the last round.
             round(link, _ -> true).copy("", ALL, Mode.OBSERVE, _ -> {});
             GroupRound round = round(link, Set.copyOf(topics)::contains);
@@ -118,7 +122,7 @@ public final class GroupSync implements LinkTask {
      * copied first, because running consumers are always ahead of the last round.
      */
     public Comparison compare(Link link, Predicate<String> topics, String first) {
-        return retrying(() -> {
+        return retrying(COMPARISON_PATIENCE_MS, () -> {
             List<String> differences = new ArrayList<>();
             List<String> notes = new ArrayList<>();
             Set<String> compared = new HashSet<>();
@@ -193,17 +197,17 @@ public final class GroupSync implements LinkTask {
         }
     }
 
-    private static <T> T retrying(Supplier<T> attempt) {
+    private static <T> T retrying(long patienceMs, Supplier<T> attempt) {
         long startNanos = System.nanoTime();
-        while (true) {
+        for (int failures = 1; ; failures++) {
             try {
                 return attempt.get();
             } catch (MlogException e) {
                 if (!e.code().retriable() || e.code() == ErrorCode.NOT_READY || Thread.currentThread().isInterrupted()
-                        || System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS)) {
+                        || System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
                     throw e;
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS * failures));
             }
         }
     }

@@ -19,6 +19,7 @@ public final class LinkCommand {
                 CommandTree.of(RecopyCommand.class),
                 CommandTree.of(DeleteCommand.class),
                 CommandTree.of(ListLinksCommand.class),
-                CommandTree.of(DescribeLinkCommand.class));
+                CommandTree.of(DescribeLinkCommand.class),
+                CommandTree.of(VerifyLinkCommand.class));
     }
 }
