@@ -7,9 +7,12 @@ import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.VerifyLink;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +20,8 @@ import java.util.stream.Stream;
  * Thread-safe; every method blocks, and throws {@link io.mlog.model.MlogException} on failure.
  */
 public final class Links {
+    private static final long POLL_INTERVAL_NANOS = 100_000_000;
+
     private final ClusterCaller caller;
 
     Links(ClusterCaller caller) {
@@ -71,6 +76,39 @@ public final class Links {
     /** Returns one link with its topics, and what prevents a cutover. */
     public DescribeLinks.Link describe(String name) {
         return call(new DescribeLinks.Request(Optional.of(name))).links().get(0);
+    }
+
+    /** Returns what a cutover, failover or rollback would do. The topics are regular expressions. */
+    public SwitchLink.Response planSwitch(SwitchLink.Request request) {
+        return call(request.with(SwitchLink.Action.PLAN, request.topics()));
+    }
+
+    /**
+     * Starts or aborts a cutover, failover or rollback, and waits for its end. After a controller
+     * change, it sends the request again.
+     *
+     * @param request with the action START and the topics of the plan, or with the action ABORT
+     * @param progress receives every response, on the calling thread
+     * @return the last response, whose phase is DONE, ABORTED or FAILED
+     */
+    public SwitchLink.Response runSwitch(SwitchLink.Request request, Consumer<SwitchLink.Response> progress) {
+        List<String> names = switch (request.action()) {
+            case START -> request.topics();
+            case ABORT -> List.of();
+            case PLAN, POLL -> throw new IllegalArgumentException("the action is " + request.action() + ", but must be START or ABORT");
+        };
+        for (SwitchLink.Request next = request; ; ) {
+            SwitchLink.Response response = call(next);
+            progress.accept(response);
+            if (response.phase() == SwitchLink.Phase.IDLE) {
+                next = request;
+            } else if (response.phase() == SwitchLink.Phase.RUNNING) {
+                next = request.with(SwitchLink.Action.POLL, names);
+                LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+            } else {
+                return response;
+            }
+        }
     }
 
     /** Every request about links can be repeated. */

@@ -94,6 +94,8 @@ public enum FindingCause {
 
     // Links
     LINK_ACCESS_OMITTED,
+    LINK_LATE_WRITES,
+    LINK_SWITCH_UNFINISHED,
     LINK_NOT_COPYING,
     LINK_TOPIC_NOT_COPIED,
     LINK_STOPPED,

@@ -36,6 +36,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 DescribeLinkedPartitions.Request,
                 BackUpCluster.Request,
                 DescribeBackup.Request,
+                SwitchLink.Request,
                 SyncUploads.Request,
                 CreateTopic.Request,
                 DecodeRecords.Request,

@@ -31,6 +31,7 @@ public sealed interface RpcResponse extends Message
                 DescribeLinkedPartitions.Response,
                 BackUpCluster.Response,
                 DescribeBackup.Response,
+                SwitchLink.Response,
                 SyncUploads.Response,
                 CreateTopic.Response,
                 DecodeRecords.Response,

@@ -5,6 +5,12 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.copy.LinkFetchers;
 import io.mlog.links.copy.LinkProgress;
+import io.mlog.links.cutover.Cutover;
+import io.mlog.links.cutover.CutoverChecks;
+import io.mlog.links.cutover.Failover;
+import io.mlog.links.cutover.SourceFence;
+import io.mlog.links.cutover.SwitchWatch;
+import io.mlog.links.cutover.Switches;
 import io.mlog.links.setup.KeyRotation;
 import io.mlog.links.setup.LinkDefinitions;
 import io.mlog.links.setup.LinkDeletion;
@@ -23,6 +29,7 @@ import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.rpc.LinkService;
 import io.mlog.services.Feature;
@@ -32,6 +39,7 @@ import io.mlog.services.Workers;
 import io.mlog.services.Workers.OnFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -48,6 +56,8 @@ final class RunningLinks implements Feature, LinkService {
     private final LinkProgress progress;
     private final GroupSync groups;
     private final LinkRequests requests;
+    private final CutoverChecks cutoverChecks;
+    private final Switches switches;
     private final SyncRounds rounds;
     private volatile boolean closed;
 
@@ -73,6 +83,14 @@ final class RunningLinks implements Feature, LinkService {
         AccessSync access = new AccessSync(context, sources);
         tasks.addAll(List.of(groups, access));
         requests.on(VerifyLink.Request.class, new Verification(context, services.broker(), sources, groups)::verify);
+
+        SourceFence fence = new SourceFence(context, sources, null);
+        cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups);
+        switches = new Switches(context, Map.of(
+                SwitchLink.Kind.CUTOVER, new Cutover(context, sources, progress, fence, groups, List.of(topics, access)),
+                SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
+        requests.on(SwitchLink.Request.class, switches::serve);
+        tasks.add(new SwitchWatch(context.log(), sources, switches));
 
         rounds = new SyncRounds(
                 () -> context.log().image().links(),
@@ -101,9 +119,10 @@ final class RunningLinks implements Feature, LinkService {
             return new DescribeLinks.Response(image.links().all().stream().map(link -> new LinkDescription(image, link, progress.of(link)).summary()).toList());
         }
         Link link = image.links().existing(request.name().get());
-        List<String> blockers = new ArrayList<>();
+        var reports = progress.of(link);
+        List<String> blockers = new ArrayList<>(cutoverChecks.blockers(link, reports));
         rounds.failure(link.name()).ifPresent(blockers::add);
-        return new DescribeLinks.Response(List.of(new LinkDescription(image, link, progress.of(link)).details(blockers)));
+        return new DescribeLinks.Response(List.of(new LinkDescription(image, link, reports).details(blockers)));
     }
 
     @Override
@@ -125,6 +144,7 @@ final class RunningLinks implements Feature, LinkService {
     @Override
     public void close() {
         closed = true;
+        switches.close();
         fetchers.close();
         sources.close();
     }

@@ -8,6 +8,7 @@ import io.mlog.protocol.DescribeLinks;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.VerifyLink;
+import io.mlog.protocol.SwitchLink;
 import io.mlog.services.Services;
 
 /** Sends the requests about links to the controller, and records their changes in the audit log. */
@@ -21,6 +22,15 @@ record LinkHandler(Services services, LinkService links) {
         requests.on(VerifyLink.Request.class, this::read);
         requests.on(DescribeLinks.Request.class, this::read);
         requests.on(DescribeLinkedPartitions.Request.class, this::onThisBroker);
+        requests.on(SwitchLink.Request.class, this::move);
+    }
+
+    private void move(SwitchLink.Request request, Call call) {
+        switch (request.action()) {
+            case PLAN, POLL -> read(request, call);
+            case START -> change(request, call, false, "start " + request.kind(), request.name());
+            case ABORT -> change(request, call, false, "abort " + request.kind(), request.name());
+        }
     }
 
     private static String action(AlterLink.Request request) {

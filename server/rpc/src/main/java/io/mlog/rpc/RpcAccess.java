@@ -91,6 +91,7 @@ import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.protocol.ShareFetch;
 import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.protocol.StartBalance;
+import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SyncUploads;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.Caller;
@@ -234,6 +235,7 @@ final class RpcAccess {
                     LeaveCluster.Request _,
                     CancelLeave.Request _,
                     BackUpCluster.Request _,
+                    SwitchLink.Request _,
                     SyncUploads.Request _,
                     StartBalance.Request _,
                     ReleaseClaim.Request _,

@@ -207,6 +207,7 @@ final class Needs {
                             "AdoptStore VerifyLink AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("AlterLink CreateLink DeleteLink RecopyLink", "ALTER CLUSTER"),
+                    row("SwitchLink", "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
                     row("DescribeBackup DescribeLinks", "DESCRIBE CLUSTER"),
                     row("BackUpCluster SyncUploads", "ALTER CLUSTER"),

@@ -20,6 +20,9 @@ public final class LinkCommand {
                 CommandTree.of(DeleteCommand.class),
                 CommandTree.of(ListLinksCommand.class),
                 CommandTree.of(DescribeLinkCommand.class),
-                CommandTree.of(VerifyLinkCommand.class));
+                CommandTree.of(VerifyLinkCommand.class),
+                CommandTree.of(CutoverCommand.class),
+                CommandTree.of(FailoverCommand.class),
+                CommandTree.of(RollbackCommand.class));
     }
 }

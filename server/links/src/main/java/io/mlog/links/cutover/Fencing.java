@@ -1,0 +1,14 @@
+package io.mlog.links.cutover;
+
+import io.mlog.core.metadata.image.Link;
+import java.util.List;
+
+/**
+ * Changes the source as the fence records of the topics describe. Both methods block until the
+ * change is in effect, can be repeated, and fail with MlogException.
+ */
+public interface Fencing {
+    void apply(Link link, List<String> topics);
+
+    void lift(Link link, List<String> topics);
+}
