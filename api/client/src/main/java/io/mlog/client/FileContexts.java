@@ -2,15 +2,14 @@ package io.mlog.client;
 
 import io.mlog.protocol.tls.CertifiedKey;
 import io.mlog.protocol.tls.KeyFile;
+import io.mlog.protocol.tls.Pem;
 import io.mlog.protocol.tls.SystemTrust;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,29 +94,12 @@ final class FileContexts implements Supplier<SSLContext> {
     /** The certificates and the decrypted key as PEM text, under the names of Kafka's properties. */
     static Map<String, String> asPem(Optional<Source> ca, Optional<Own> own) {
         Map<String, String> properties = new HashMap<>();
-        ca.ifPresent(source -> properties.put("ssl.truststore.certificates", pem(source.parse(KeyFile::certificates))));
+        ca.ifPresent(source -> properties.put("ssl.truststore.certificates", Pem.of(source.parse(KeyFile::certificates))));
         own.map(Own::read).ifPresent(key -> {
-            properties.put("ssl.keystore.certificate.chain", pem(key.chain()));
-            properties.put("ssl.keystore.key", pem("PRIVATE KEY", key.key().getEncoded()));
+            properties.put("ssl.keystore.certificate.chain", Pem.of(key.chain()));
+            properties.put("ssl.keystore.key", Pem.of(key.key()));
         });
         return properties;
-    }
-
-    private static String pem(List<X509Certificate> certificates) {
-        StringBuilder text = new StringBuilder();
-        for (X509Certificate certificate : certificates) {
-            try {
-                text.append(pem("CERTIFICATE", certificate.getEncoded()));
-            } catch (CertificateEncodingException e) {
-                throw new IllegalArgumentException("a certificate cannot be encoded: " + e.getMessage(), e);
-            }
-        }
-        return text.toString();
-    }
-
-    private static String pem(String label, byte[] der) {
-        return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-                .formatted(label, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der));
     }
 
     private List<ByteBuffer> read() {

@@ -3,6 +3,7 @@ package io.mlog.links.source;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.tls.SystemTrust;
 import io.mlog.services.MemoryBudget;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -225,7 +226,7 @@ public final class Source implements AutoCloseable {
 
     /** The properties for Kafka's Java client, in a new map. They contain the secrets. */
     public Map<String, Object> clientProperties() {
-        Map<String, Object> all = properties.forKafka();
+        Map<String, Object> all = properties.forKafka(SystemTrust::authorities);
         all.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, toString());
         all.put(AdminClientConfig.CLIENT_ID_CONFIG, "mlog-link-" + name);
         all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, SourceClients.REQUEST_TIMEOUT_MS);

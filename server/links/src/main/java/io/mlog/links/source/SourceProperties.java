@@ -2,11 +2,14 @@ package io.mlog.links.source;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.tls.Pem;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
@@ -85,8 +88,12 @@ public record SourceProperties(Map<String, String> values) {
         return secrets;
     }
 
-    /** The same settings as Kafka's Java client takes them, in a new map. */
-    Map<String, Object> forKafka() {
+    /**
+     * The same settings as Kafka's Java client takes them, in a new map.
+     *
+     * @param systemCas trusted unless the link has its own CAs; empty for Java's trust store
+     */
+    Map<String, Object> forKafka(Supplier<List<X509Certificate>> systemCas) {
         Map<String, Object> kafka = new HashMap<>(values);
         kafka.remove(USER);
         kafka.remove(PASSWORD);
@@ -96,7 +103,11 @@ public record SourceProperties(Map<String, String> values) {
                     "%s required username=\"%s\" password=\"%s\";"
                             .formatted(module.getName(), escaped(USER), escaped(PASSWORD)));
         }
-        find(TRUSTED).ifPresent(_ -> kafka.put("ssl.truststore.type", "PEM"));
+        String trusted = find(TRUSTED).orElseGet(() -> protocol().endsWith("SSL") ? Pem.of(systemCas.get()) : "");
+        if (!trusted.isEmpty()) {
+            kafka.put(TRUSTED, trusted);
+            kafka.put("ssl.truststore.type", "PEM");
+        }
         find(KEY).ifPresent(_ -> kafka.put("ssl.keystore.type", "PEM"));
         return kafka;
     }

@@ -3,10 +3,18 @@ package io.mlog.links.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.protocol.tls.Pem;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,11 +46,31 @@ final class SourcePropertiesTest {
         assertThatThrownBy(() -> new SourceProperties(values)).hasMessageContaining(reason).hasMessageNotContaining("hunter2");
     }
 
+    @Test
+    void theSystemsCasAreTrustedOnlyIfTheLinkHasNone() throws Exception {
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init((KeyStore) null);
+        List<X509Certificate> system = List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers());
+        Map<String, String> own = Map.of("security.protocol", "SSL", SourceProperties.TRUSTED, Pem.of(system.subList(0, 1)));
+
+        assertThat(trustedCount(Map.of("security.protocol", "SSL"), system)).isEqualTo(system.size());
+        assertThat(trustedCount(own, system)).isOne();
+    }
+
+    private static int trustedCount(Map<String, String> values, List<X509Certificate> system) throws Exception {
+        Map<String, Object> kafka = new SourceProperties(values).forKafka(() -> system);
+        kafka.put("bootstrap.servers", "127.0.0.1:1");
+        try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
+            factory.configure(new AdminClientConfig(kafka).values());
+            return factory.truststore().size();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"two\" words=\"x", "ends\\", "line\nbreak\r;", " ä€ /* // ", "${env:HOME}"})
     void kafkaReadsAPasswordAsItWasGiven(String password) {
         SourceProperties properties = new SourceProperties(sasl(password));
-        Map<String, Object> kafka = properties.forKafka();
+        Map<String, Object> kafka = properties.forKafka(List::of);
         kafka.put("bootstrap.servers", "127.0.0.1:1");
 
         assertThat(JaasContext.loadClientContext(new AdminClientConfig(kafka).values()).configurationEntries())

@@ -10,6 +10,8 @@ import io.mlog.protocol.tls.CertifiedKey;
 import io.mlog.protocol.tls.KeyFile;
 import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -136,6 +138,7 @@ final class SecuredSourceTest {
                     .anyMatch(file -> file.startsWith(dir.resolve("mlog/store")))
                     .allSatisfy(file -> assertThat(secrets).noneMatch(Files.readString(file, StandardCharsets.ISO_8859_1)::contains));
         }
+        Commands.run(Site.LIMIT, Launch.bin("mlog", "verify", broker.dataDir().toString())).ok();
         broker.start();
     }
 

@@ -4,15 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.protocol.tls.CertifiedKey;
 import io.mlog.protocol.tls.KeyFile;
+import io.mlog.protocol.tls.Pem;
 import io.mlog.protocol.tls.SystemTrust;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +65,7 @@ final class KafkaSettings {
                                 .certificates();
         if (!trusted.isEmpty()) {
             kafka.put("ssl.truststore.type", "PEM");
-            kafka.put("ssl.truststore.certificates", pem(trusted));
+            kafka.put("ssl.truststore.certificates", Pem.of(trusted));
         }
         String certificate = settings.get("tls-certificate");
         if (certificate != null) {
@@ -74,26 +73,9 @@ final class KafkaSettings {
                     read(settings.getOrDefault("tls-key", certificate), password)
                             .keyOf(read(certificate, password).certificates());
             kafka.put("ssl.keystore.type", "PEM");
-            kafka.put("ssl.keystore.certificate.chain", pem(own.chain()));
-            kafka.put("ssl.keystore.key", pem("PRIVATE KEY", own.key().getEncoded()));
+            kafka.put("ssl.keystore.certificate.chain", Pem.of(own.chain()));
+            kafka.put("ssl.keystore.key", Pem.of(own.key()));
         }
-    }
-
-    private static String pem(List<X509Certificate> certificates) {
-        StringBuilder text = new StringBuilder();
-        try {
-            for (X509Certificate certificate : certificates) {
-                text.append(pem("CERTIFICATE", certificate.getEncoded()));
-            }
-        } catch (CertificateException e) {
-            throw new IllegalStateException("a certificate that was read cannot be written", e);
-        }
-        return text.toString();
-    }
-
-    private static String pem(String label, byte[] der) {
-        return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-                .formatted(label, Base64.getEncoder().encodeToString(der));
     }
 
     private static void addAuthentication(Map<String, String> settings, Map<String, String> kafka) {
