@@ -202,6 +202,11 @@ public final class ClientSettings {
         return Map.copyOf(all);
     }
 
+    /** Returns the settings for which {@link #linkProperties} returned these properties. */
+    public static ClientSettings ofLinkProperties(Map<String, String> properties) {
+        return KafkaClientFile.of(properties, "the link's properties");
+    }
+
     /**
      * Returns the TLS and SASL settings as the properties of a cluster link. Reads the files that
      * the settings name, and returns certificates and keys as PEM text. The result contains secrets.

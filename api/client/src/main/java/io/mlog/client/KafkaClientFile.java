@@ -54,6 +54,10 @@ final class KafkaClientFile {
         return new KafkaClientFile(KafkaProperties.parse(file, lines)).translate(file);
     }
 
+    static ClientSettings of(Map<String, String> properties, String origin) {
+        return new KafkaClientFile(KafkaProperties.ofJaas(properties, new SettingValue("", origin, Path.of("")))).translate(Path.of(origin));
+    }
+
     /** The credentials in the JAAS file that these JVM options name, as Kafka's tools read them. */
     static Map<String, SettingValue> credentialsOfJvm(String options) {
         Matcher name = JAAS_FILE.matcher(options);

@@ -4,10 +4,13 @@ import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.FenceTopics;
 import io.mlog.protocol.RecopyLink;
+import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.SwitchLink;
+import io.mlog.protocol.UnfenceTopics;
 import io.mlog.protocol.VerifyLink;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +112,21 @@ public final class Links {
                 return response;
             }
         }
+    }
+
+    /** Removes the fences that the cutover to another cluster has set in this cluster. */
+    public UnfenceTopics.Response unfence(UnfenceTopics.Request request) {
+        return call(request);
+    }
+
+    /** Fences topics. The target of a link calls this on its source during a cutover. */
+    public FenceTopics.Response fence(FenceTopics.Request request) {
+        return call(request);
+    }
+
+    /** Reverses a link. The target of the link calls this on its source during a rollback. */
+    public ReverseLink.Response reverse(ReverseLink.Request request) {
+        return call(request);
     }
 
     /** Every request about links can be repeated. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -96,6 +97,8 @@ public final class SwitchLink {
      * @param topics empty for all topics of the link
      * @param noFence whether a cutover leaves the source unchanged
      * @param timeoutMs how long each step may wait without progress; one minute by default
+     * @param reverse how an mlog source reaches this cluster during a rollback; by default at the
+     *     advertised addresses, without TLS and credentials
      */
     public record Request(
             String name,
@@ -103,15 +106,26 @@ public final class SwitchLink {
             Action action,
             @OmitDefault List<String> topics,
             @OmitDefault boolean noFence,
-            OptionalLong timeoutMs)
+            OptionalLong timeoutMs,
+            Optional<ReverseLink.Connection> reverse)
             implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
         }
 
+        /** A request with the default for {@code reverse}. */
+        public Request(String name, Kind kind, Action action, List<String> topics, boolean noFence, OptionalLong timeoutMs) {
+            this(name, kind, action, topics, noFence, timeoutMs, Optional.empty());
+        }
+
+        /** The same rollback with that connection from the source to this cluster. */
+        public Request withReverse(ReverseLink.Connection connection) {
+            return new Request(name, kind, action, topics, noFence, timeoutMs, Optional.of(connection));
+        }
+
         /** The same switch with another action and other topics. */
         public Request with(Action action, List<String> topics) {
-            return new Request(name, kind, action, topics, noFence, timeoutMs);
+            return new Request(name, kind, action, topics, noFence, timeoutMs, reverse);
         }
 
         @Override

@@ -11,6 +11,10 @@ import io.mlog.links.cutover.Failover;
 import io.mlog.links.cutover.SourceFence;
 import io.mlog.links.cutover.SwitchWatch;
 import io.mlog.links.cutover.Switches;
+import io.mlog.links.rollback.MlogFence;
+import io.mlog.links.rollback.ReverseLinks;
+import io.mlog.links.rollback.Rollback;
+import io.mlog.links.rollback.TopicFences;
 import io.mlog.links.setup.KeyRotation;
 import io.mlog.links.setup.LinkDefinitions;
 import io.mlog.links.setup.LinkDeletion;
@@ -26,17 +30,20 @@ import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.FenceTopics;
 import io.mlog.protocol.RecopyLink;
+import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.SwitchLink;
+import io.mlog.protocol.UnfenceTopics;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.rpc.LinkService;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.Services;
-import io.mlog.services.Workers;
 import io.mlog.services.Workers.OnFailure;
+import io.mlog.services.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,10 +91,15 @@ final class RunningLinks implements Feature, LinkService {
         tasks.addAll(List.of(groups, access));
         requests.on(VerifyLink.Request.class, new Verification(context, services.broker(), sources, groups)::verify);
 
-        SourceFence fence = new SourceFence(context, sources, null);
+        SourceFence fence = new SourceFence(context, sources, new MlogFence(context.log(), sources));
+        TopicFences fences = new TopicFences(context);
+        requests.on(FenceTopics.Request.class, fences::fence);
+        requests.on(UnfenceTopics.Request.class, fences::unfence);
+        requests.on(ReverseLink.Request.class, new ReverseLinks(context, definitions)::serve);
         cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups);
         switches = new Switches(context, Map.of(
                 SwitchLink.Kind.CUTOVER, new Cutover(context, sources, progress, fence, groups, List.of(topics, access)),
+                SwitchLink.Kind.ROLLBACK, new Rollback(context, sources, progress, fence, groups),
                 SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
         requests.on(SwitchLink.Request.class, switches::serve);
         tasks.add(new SwitchWatch(context.log(), sources, switches));

@@ -5,10 +5,13 @@ import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.DeleteLink;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.protocol.FenceTopics;
 import io.mlog.protocol.RecopyLink;
+import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.RpcRequest;
-import io.mlog.protocol.VerifyLink;
 import io.mlog.protocol.SwitchLink;
+import io.mlog.protocol.UnfenceTopics;
+import io.mlog.protocol.VerifyLink;
 import io.mlog.services.Services;
 
 /** Sends the requests about links to the controller, and records their changes in the audit log. */
@@ -23,6 +26,9 @@ record LinkHandler(Services services, LinkService links) {
         requests.on(DescribeLinks.Request.class, this::read);
         requests.on(DescribeLinkedPartitions.Request.class, this::onThisBroker);
         requests.on(SwitchLink.Request.class, this::move);
+        requests.on(FenceTopics.Request.class, (request, call) -> change(request, call, false, "fence topics for", "of cluster " + request.forCluster()));
+        requests.on(UnfenceTopics.Request.class, (request, call) -> change(request, call, request.dryRun(), "unfence topics for", "of cluster " + request.forCluster().orElse("*")));
+        requests.on(ReverseLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "reverse", "of cluster " + request.sourceClusterId()));
     }
 
     private void move(SwitchLink.Request request, Call call) {

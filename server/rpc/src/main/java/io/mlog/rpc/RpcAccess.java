@@ -60,6 +60,7 @@ import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.EncodeValues;
+import io.mlog.protocol.FenceTopics;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchOffset;
@@ -84,6 +85,7 @@ import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
+import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.SetOffsets;
@@ -93,6 +95,7 @@ import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.protocol.StartBalance;
 import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SyncUploads;
+import io.mlog.protocol.UnfenceTopics;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.Caller;
 import io.mlog.services.ConfigService;
@@ -236,6 +239,9 @@ final class RpcAccess {
                     CancelLeave.Request _,
                     BackUpCluster.Request _,
                     SwitchLink.Request _,
+                    FenceTopics.Request _,
+                    UnfenceTopics.Request _,
+                    ReverseLink.Request _,
                     SyncUploads.Request _,
                     StartBalance.Request _,
                     ReleaseClaim.Request _,

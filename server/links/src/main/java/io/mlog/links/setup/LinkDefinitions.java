@@ -196,7 +196,8 @@ public record LinkDefinitions(FeatureContext context, Sources sources, TopicSync
         }
     }
 
-    private static List<HostPort> addresses(List<String> from) {
+    /** Parses the addresses that an operator has typed. */
+    public static List<HostPort> addresses(List<String> from) {
         if (from.isEmpty()) {
             throw new MlogException(ErrorCode.INVALID_REQUEST, "the source's address is missing: set --from HOST:PORT");
         }

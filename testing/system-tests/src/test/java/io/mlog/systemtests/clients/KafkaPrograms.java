@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * Kafka's tools, Streams and Connect, in processes of their own: the module {@code
  * testing/system-tests/programs} gathers their jars.
  */
-final class KafkaPrograms {
+public final class KafkaPrograms {
     private static final Path BUILT =
             Checkout.root().resolve("testing/system-tests/programs/target");
 
@@ -25,7 +25,7 @@ final class KafkaPrograms {
      * A process that runs this class, with few compilations, no bytecode verification and a small
      * heap.
      */
-    static Launch java(String mainClass, String... arguments) throws IOException {
+    public static Launch java(String mainClass, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(

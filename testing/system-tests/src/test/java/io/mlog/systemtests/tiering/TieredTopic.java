@@ -69,7 +69,7 @@ public record TieredTopic(Admin admin, String name, String id) {
         admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
     }
 
-    TopicPartitionInfo describe() throws Exception {
+    public TopicPartitionInfo describe() throws Exception {
         return admin.describeTopics(List.of(name))
                 .topicNameValues()
                 .values()

@@ -23,6 +23,7 @@ public final class LinkCommand {
                 CommandTree.of(VerifyLinkCommand.class),
                 CommandTree.of(CutoverCommand.class),
                 CommandTree.of(FailoverCommand.class),
-                CommandTree.of(RollbackCommand.class));
+                CommandTree.of(RollbackCommand.class),
+                CommandTree.of(UnfenceCommand.class));
     }
 }

@@ -1,7 +1,13 @@
 package io.mlog.cli.link;
 
+import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.SwitchLink.Kind;
 import io.mlog.protocol.SwitchLink.Request;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,8 +27,19 @@ final class RollbackCommand extends SwitchCommand {
     @Option(names = "--abort", description = "End an unfinished rollback, and make the topics writable here again.")
     private boolean abort;
 
+    @Option(names = "--reverse-from", paramLabel = "HOST:PORT,...", split = ",", hideParamSyntax = true,
+            description = "Addresses at which an mlog source reaches this cluster (default: the advertised addresses).")
+    private List<String> reverseFrom = new ArrayList<>();
+
+    @Option(names = "--reverse-config", paramLabel = "FILE",
+            description = "TLS and SASL settings with which an mlog source reads from this cluster. They are sent to the source.")
+    private Optional<Path> reverseConfig = Optional.empty();
+
     @Override
     Request request() {
-        return request(Kind.ROLLBACK, abort, false);
+        Request request = request(Kind.ROLLBACK, abort, false);
+        return reverseFrom.isEmpty() && reverseConfig.isEmpty()
+                ? request
+                : request.withReverse(new ReverseLink.Connection(reverseFrom, reverseConfig.map(file -> SourceOptions.read(file).linkProperties()).orElse(Map.of())));
     }
 }

@@ -77,7 +77,7 @@ abstract class SwitchCommand implements Callable<Integer> {
             if (request.action() == Action.ABORT) {
                 output.tell(request.kind() == Kind.CUTOVER
                         ? "The abort removes the source's fence from the topics that are not promoted."
-                        : "The abort makes the topics of the unfinished rollback writable in this cluster again.",
+                        : "The abort makes the topics of the unfinished rollback writable in this cluster again, and fences them on the source.",
                         "abort", request.kind().toString());
                 return dryRun ? 0 : execute(links, request, Phase.ABORTED);
             }

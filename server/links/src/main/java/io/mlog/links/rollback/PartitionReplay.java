@@ -1,0 +1,204 @@
+package io.mlog.links.rollback;
+
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.links.sync.Leaders;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.LogRecord;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.Room;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one partition's committed records since the cutover to Kafka, at the same offsets.
+ *
+ * <p>Kafka's log is the only stored position. Every attempt first compares what Kafka has after
+ * {@link #position} with the local log, so it continues after a lost response or a controller
+ * change, and stops if another writer has taken an offset. The batches are idempotent, and a
+ * repeated batch has the same producer ID and sequence. One thread; every step reads one fetch.
+ */
+final class PartitionReplay {
+    private static final int MAX_FILLERS_PER_REQUEST = 500;
+    private static final int MAX_BATCH_BYTES = 1 << 30;
+
+    private final Leaders local;
+    private final TopicPartition partition;
+    private final long cutoverOffset;
+    private final Runnable progressed;
+    private long position;
+    private long producerId = BatchHeader.NO_PRODUCER_ID;
+    private int sequence;
+
+    /** {@code progressed} runs whenever the position has advanced, and may throw to end the step. */
+    PartitionReplay(Leaders local, TopicPartition partition, long cutoverOffset, Runnable progressed) {
+        this.local = local;
+        this.partition = partition;
+        this.cutoverOffset = cutoverOffset;
+        this.progressed = progressed;
+        this.position = cutoverOffset;
+    }
+
+    /** One attempt to return the offsets below {@code localEnd}, of which Kafka has reached {@code sourceEnd}. */
+    void run(Leaders source, long sourceEnd, long localEnd, int batchBytes, Room room) {
+        begin(sourceEnd);
+        while (position < localEnd) {
+            if (position < sourceEnd) {
+                compare(source, sourceEnd, true, room);
+            } else {
+                write(source, localEnd, batchBytes, room);
+            }
+            room.giveBackAll();
+        }
+    }
+
+    /** Below this offset, Kafka is known to have the local committed records and no others. */
+    long position() {
+        return position;
+    }
+
+    /** Begins an attempt, at the cutover offset again if Kafka has lost returned records. */
+    void begin(long sourceEnd) {
+        if (sourceEnd < cutoverOffset) {
+            throw new MlogException(ErrorCode.INVALID_REQUEST,
+                    "%s ends at offset %d on the source, below its cutover offset %d: the source has lost records, so the topic cannot be rolled back"
+                            .formatted(partition, sourceEnd, cutoverOffset));
+        }
+        if (sourceEnd < position) {
+            position = cutoverOffset;
+            producerId = BatchHeader.NO_PRODUCER_ID;
+            sequence = 0;
+        }
+    }
+
+    /**
+     * Compares offsets below {@code end}, which both logs have reached.
+     *
+     * @param resumed whether a rollback is under way. Only then are offsets that Kafka's retention
+     *     or compaction has removed taken for returned records.
+     */
+    void compare(Leaders source, long end, boolean resumed, Room room) {
+        long sourceStart = source.logStartOffset(partition);
+        if (position < sourceStart) {
+            require(resumed, position);
+            advance(Math.min(sourceStart, end));
+            return;
+        }
+        long localStart = Math.max(position, local.logStartOffset(partition));
+        try (FetchedRecords there = new FetchedRecords(source, partition, position, READ_UNCOMMITTED, room);
+                FetchedRecords here = localStart < end ? new FetchedRecords(local, partition, localStart, READ_COMMITTED, room) : null) {
+            long limit = Math.min(Math.min(end, there.endOffset()), here == null ? end : here.endOffset());
+            compare(there, () -> here == null ? null : here.next(limit), limit, resumed);
+            there.batches()
+                    .filter(batch -> isReplayed(BatchHeader.producerId(batch, 0)) && BatchHeader.lastOffset(batch, 0) < limit)
+                    .forEach(this::continueAfter);
+            advance(limit);
+        }
+    }
+
+    private void compare(FetchedRecords there, Supplier<@Nullable LogRecord> here, long limit, boolean resumed) {
+        LogRecord own = here.get();
+        LogRecord other = there.next(limit);
+        while (own != null || other != null) {
+            if (own != null && (other == null || own.offset() < other.offset())) {
+                require(resumed, own.offset());
+                own = here.get();
+            } else if (other != null) {
+                require(there.isMarker() || isReplayed(there.producerId()), other.offset());
+                if (own != null && own.offset() == other.offset()) {
+                    long timestampMs = there.hasLogAppendTime() ? other.timestampMs() : own.timestampMs();
+                    LogRecord expected = new LogRecord(own.offset(), timestampMs, own.key(), own.value(), own.headers());
+                    require(!there.isMarker() && other.equals(expected), own.offset());
+                    own = here.get();
+                }
+                other = there.next(limit);
+            }
+        }
+    }
+
+    /**
+     * Writes offsets below {@code end}. Kafka's log must end at {@link #position}.
+     *
+     * @param batchBytes the size of a batch before compression, unless one record is larger
+     */
+    void write(Leaders source, long end, int batchBytes, Room room) {
+        ReplayWriter writer = new ReplayWriter(source, partition);
+        long localStart = local.logStartOffset(partition);
+        if (position < localStart) {
+            fillUpTo(writer, Math.min(localStart, end));
+            return;
+        }
+        try (FetchedRecords here = new FetchedRecords(local, partition, position, READ_COMMITTED, room)) {
+            RecordBatchBuilder builder = new RecordBatchBuilder(BatchHeader.SIZE, MAX_BATCH_BYTES);
+            LogRecord record = here.next(end);
+            while (record != null) {
+                fillUpTo(writer, record.offset());
+                // The builder has a plain and a compressed buffer, and each grows by doubling.
+                long builderBytes = 3 * Math.max(batchBytes, FetchedRecords.sizeBytes(record));
+                room.take(builderBytes);
+                builder.reset(here.codec());
+                // The offset makes the ID differ from that of any earlier rollback of the partition.
+                builder.producer(isReplayed(producerId) ? producerId : ReplayWriter.FILLER_PRODUCER_ID + 1 + position, (short) 0, sequence);
+                do {
+                    if (!builder.append(Math.max(-1, record.timestampMs()), record.key(), record.value(), record.headers())) {
+                        throw Room.tooLarge(FetchedRecords.sizeBytes(record), MAX_BATCH_BYTES);
+                    }
+                    record = here.next(end);
+                } while (record != null && record.offset() == position + builder.count()
+                        && builder.sizeBytes() + FetchedRecords.sizeBytes(record) <= batchBytes);
+                ByteBuffer batch = builder.build();
+                writer.produce(position, batch);
+                continueAfter(batch);
+                room.giveBack(builderBytes);
+                advance(position + builder.count());
+            }
+            fillUpTo(writer, Math.min(end, here.endOffset()));
+        }
+    }
+
+    private void fillUpTo(ReplayWriter writer, long offset) {
+        if (offset - position >= ProducerStates.DISTANT_OFFSETS) {
+            throw new MlogException(ErrorCode.INVALID_REQUEST,
+                    "%s has no records between offsets %d and %d, as after a restore: Kafka cannot skip that many offsets, so the topic cannot be rolled back"
+                            .formatted(partition, position, offset));
+        }
+        while (position < offset) {
+            int count = (int) Math.min(MAX_FILLERS_PER_REQUEST, offset - position);
+            writer.fill(position, count);
+            advance(position + count);
+        }
+    }
+
+    private void continueAfter(ByteBuffer batch) {
+        producerId = BatchHeader.producerId(batch, 0);
+        sequence = (BatchHeader.baseSequence(batch, 0) + BatchHeader.lastOffsetDelta(batch, 0) + 1) & Integer.MAX_VALUE;
+    }
+
+    private static boolean isReplayed(long producerId) {
+        return producerId > ReplayWriter.FILLER_PRODUCER_ID;
+    }
+
+    private void advance(long offset) {
+        position = offset;
+        progressed.run();
+    }
+
+    private void require(boolean same, long offset) {
+        if (!same) {
+            throw taken(offset);
+        }
+    }
+
+    /** The error for an offset that another write has used on the source. */
+    MlogException taken(long offset) {
+        return new MlogException(ErrorCode.INVALID_REQUEST,
+                "another write has taken offset %d of %s on the source since the cutover, so the records of this cluster cannot keep their offsets: select other topics with --topics, or copy this topic back with MirrorMaker"
+                        .formatted(offset, partition));
+    }
+}

@@ -1,0 +1,154 @@
+package io.mlog.links.rollback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.records.Room;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PartitionReplayTest {
+    private static final List<String> COMMITTED = List.of("0=old", "1=a", "2=b", "3=c", "4=d", "9=e", "14=f", "15=g");
+
+    private final MemoryLeader local = new MemoryLeader();
+    private MemoryLeader kafka = kafkaAtTheCutover();
+
+    PartitionReplayTest() {
+        local.write("old");
+        local.write("a", "b", "c");
+        local.transaction(true, "d");
+        local.transaction(false, "x", "y");
+        local.transaction(true, "e");
+        local.write("compacted", "compacted", "compacted");
+        local.remove(11);
+        local.write("f");
+        local.transaction(true, "g");
+    }
+
+    @Test
+    void committedRecordsKeepTheirOffsetsAndAllOtherOffsetsAreFilled() {
+        attempt(replay());
+        assertThat(kafka.records()).isEqualTo(COMMITTED);
+        assertThat(kafka.end).isEqualTo(17);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continuesAfterAFailureAtAnyPoint(boolean onAnotherController) {
+        for (int point = 1, points = points(); point <= points; point++) {
+            kafka = kafkaAtTheCutover();
+            at(point, () -> {
+                throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "disconnected");
+            });
+            PartitionReplay first = replay();
+            assertThatThrownBy(() -> attempt(first)).hasMessageContaining("disconnected");
+            attempt(onAnotherController ? replay() : first);
+            assertThat(kafka.records()).as("point %d", point).isEqualTo(COMMITTED);
+            assertThat(kafka.end).isEqualTo(17);
+            assertThat(kafka.nextSequences).as("one producer, so that Kafka discards a delayed batch").hasSize(1);
+        }
+    }
+
+    @Test
+    void anotherWriterAtAnyPointFailsEveryLaterAttempt() {
+        for (int point = 1, points = points(); point < points; point++) {
+            kafka = kafkaAtTheCutover();
+            at(point, () -> kafka.write("foreign"));
+            assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("instead of");
+            long end = kafka.end;
+            assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("another write has taken offset");
+            assertThat(kafka.end).isEqualTo(end);
+        }
+    }
+
+    @Test
+    void aMarkerAtTheOffsetOfARecordIsAConflict() {
+        kafka.marker(ReplayWriter.FILLER_PRODUCER_ID, false);
+        assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 1 of t-0");
+    }
+
+    @Test
+    void theRecordsOfAnotherClustersRollbackAreAConflict() {
+        MemoryLeader clone = new MemoryLeader();
+        clone.write("old", "a", "other");
+        new PartitionReplay(clone, new TopicPartition("t", 0), 1, () -> {}).write(kafka, 3, 1000, Room.UNSHARED);
+        assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 2 of t-0");
+    }
+
+    @Test
+    void deletedRecordsAreNotReturned() {
+        local.start = 3;
+        attempt(replay());
+        assertThat(kafka.records()).containsExactly("0=old", "3=c", "4=d", "9=e", "14=f", "15=g");
+    }
+
+    @Test
+    void removedOffsetsOnKafkaAreAcceptedOnlyDuringARollback() {
+        attempt(replay());
+        local.remove(14);
+        kafka.remove(1);
+        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED)).hasMessageContaining("offset 1 ");
+        attempt(replay());
+        kafka.start = 5;
+        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED)).hasMessageContaining("offset 1 ");
+        attempt(replay());
+        assertThat(kafka.end).isEqualTo(17);
+    }
+
+    @Test
+    void writesAgainWhatKafkaHasLostSinceTheCutover() {
+        PartitionReplay replay = replay();
+        attempt(replay);
+        kafka = kafkaAtTheCutover();
+        attempt(replay);
+        assertThat(kafka.records()).isEqualTo(COMMITTED);
+        assertThatThrownBy(() -> replay.begin(0)).hasMessageContaining("the source has lost records");
+    }
+
+    @Test
+    void theGapOfARestoreIsNotFilled() {
+        local.end += ProducerStates.DISTANT_OFFSETS;
+        local.write("restored");
+        assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("Kafka cannot skip that many offsets");
+        assertThat(kafka.end).isLessThan(18);
+    }
+
+    private static MemoryLeader kafkaAtTheCutover() {
+        MemoryLeader leader = new MemoryLeader();
+        leader.write("old");
+        return leader;
+    }
+
+    private int points() {
+        AtomicInteger count = new AtomicInteger();
+        kafka.fault = count::incrementAndGet;
+        attempt(replay());
+        assertThat(count).hasValueGreaterThan(15);
+        return count.get();
+    }
+
+    private void at(int point, Runnable fault) {
+        AtomicInteger count = new AtomicInteger();
+        kafka.fault = () -> {
+            if (count.incrementAndGet() == point) {
+                fault.run();
+            }
+        };
+    }
+
+    private PartitionReplay replay() {
+        return new PartitionReplay(local, new TopicPartition("t", 0), 1, () -> {});
+    }
+
+    /** A batch has room for two records. */
+    private void attempt(PartitionReplay replay) {
+        replay.run(kafka, Math.min(kafka.end, local.end), local.end, 125, Room.UNSHARED);
+    }
+}

@@ -1,0 +1,312 @@
+package io.mlog.systemtests.links;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Logins;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.tiering.StoreDirectory;
+import io.mlog.systemtests.tiering.TieredTopic;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Topics move between mlog clusters and back, after a cutover and after a failover. */
+@Tag("scaled")
+class RollbackToMlogTest {
+    private static ClusterProcesses primaries;
+    private static BrokerProcess standbyBroker;
+    private static Site primary;
+    private static Site standby;
+
+    /** Also the name of the link and of the group. */
+    private final String topic = Site.unique("failback");
+
+    /** At full size, the primary has three brokers. */
+    @BeforeAll
+    static void start(@TempDir Path first, @TempDir Path second) throws Exception {
+        primaries = ClusterProcesses.in(first, Scale.of(1, 3) > 1 ? 3 : 1);
+        StoreDirectory store = StoreDirectory.in(first);
+        brokers().forEach(broker -> broker.flag(store.flags()));
+        standbyBroker = BrokerProcess.in(second.resolve("data")).flag(StoreDirectory.in(second).flags());
+        primaries.start();
+        standbyBroker.start();
+        primary = Site.at(primaries.addresses());
+        standby = Site.at(standbyBroker.address());
+    }
+
+    @AfterAll
+    static void stop() {
+        primaries.close();
+        standbyBroker.close();
+        primary.close();
+        standby.close();
+    }
+
+    @Test
+    void aRollbackReturnsEverythingAndMakesTheTargetTheStandbyAgain() throws Exception {
+        primary.createTopic(topic, 2);
+        primary.produce(topic, 0, 10);
+        primary.commit(topic, topic, 0, 1);
+        standby.link(topic, primary, topic);
+        for (int round = 1; round <= 2; round++) {
+            link("cutover").ok();
+            assertReadOnly(primary, topic);
+            standby.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2 + round))).all().get();
+            standby.produce(topic, 0, 40);
+            standby.commit(topic, topic, 0, 10L * round);
+
+            assertThat(link("rollback").ok().out()).doesNotContain("truncate");
+            assertThat(primary.committed(topic)).containsValue(10L * round);
+            assertStandbyAgain(topic);
+            long later = 10L * round + 1;
+            primary.commit(topic, topic, 0, later);
+            Await.until(Site.LIMIT, "the copy of the offset", () -> standby.committed(topic).containsValue(later));
+        }
+        assertThat(primary.read(topic, READ_COMMITTED)).hasSize(110);
+        assertThat(primary.mlog("link", "list").ok().out()).doesNotContain("rollback-");
+        assertThat(link("rollback").ok().out()).contains("nothing to roll back");
+    }
+
+    @Test
+    void aFailbackEndsWithEqualLogsAndASavedTail() throws Exception {
+        String tiered = topic + "-tiered";
+        List<String> all = List.of(topic, tiered, topic + "-compacted");
+        primary.createTopic(topic, 1);
+        primary.createTopic(tiered, 1, "segment.bytes=1048576");
+        primary.createTopic(topic + "-compacted", 1, "cleanup.policy=compact");
+        String kept = register(primaries.node(1), "kept", "int");
+        standby.link(topic, primary, topic + ".*|_schemas");
+        try (var producer = KafkaClients.producer(primary.address(), Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (String name : all) {
+                primary.produce(name, 0, 10);
+                Site.produce(producer, name, 10, 12);
+                standby.awaitCopy(primary, name);
+            }
+            standby.awaitCopy(primary, "_schemas");
+            standbyBroker.stop();
+            producer.commitTransaction();
+        }
+        for (String name : all) {
+            primary.produce(name, 100, 103);
+        }
+        register(primaries.node(1), "lost", "long");
+        moveToRemoteStore(primary, tiered);
+        primary.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
+        primary.produce(topic, 105, 106);
+        brokers().forEach(BrokerProcess::kill9);
+
+        standbyBroker.start();
+        link("failover").ok();
+        String added = register(standbyBroker, "added", "string");
+        for (String name : all) {
+            standby.produce(name, 200, 205);
+        }
+        moveToRemoteStore(standby, tiered);
+        long end = Collections.max(standby.ends(topic).values());
+        standby.commit(topic, topic, 0, end);
+        assertThat(link("rollback").err()).contains("nothing was changed");
+
+        primaries.startAgain();
+        standby.awaitOutput("truncate the records of topic", "link", "rollback", topic, "--dry-run");
+        assertThat(link("rollback").ok().out()).contains("truncates offsets 12 to 15 of %s-0".formatted(topic));
+        for (String name : all) {
+            assertThat(primary.read(name, READ_COMMITTED)).extracting(Site.Row::key).contains("0", "9", "204").doesNotContain("10", "100", "105");
+            assertThat(savedKeys(name + "-0")).as(name).containsOnly("100", "101", "102");
+            assertStandbyAgain(name);
+        }
+        assertThat(savedKeys(topic + "-1")).containsOnly("105");
+        assertThat(primary.committed(topic)).containsValue(end);
+        assertThat(register(primaries.node(1), "kept", "int")).isEqualTo(kept);
+        assertThat(register(primaries.node(1), "added", "string")).isEqualTo(added);
+        assertThat(primaries.node(1).http("/subjects").body()).isEqualTo("[\"added\",\"kept\"]");
+    }
+
+    @Test
+    void aRollbackWaitsForOpenTransactionsAndSurvivesAnAbortAndACrash() throws Exception {
+        primary.createTopic(topic, 1);
+        standby.link(topic, primary, topic);
+        link("cutover").ok();
+        try (var producer = KafkaClients.producer(standby.address(), Map.of("transactional.id", topic, "transaction.timeout.ms", 600_000))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            Site.produce(producer, topic, 0, 3);
+            String[] impatient = {"link", "rollback", topic, "--yes", "--timeout", "1s"};
+            standby.awaitOutput("waiting for an open transaction", impatient);
+            assertThat(standby.mlog("link", "rollback", topic, "--abort", "--yes").ok().out()).contains("remains a read-only copy");
+            standby.produce(topic, 3, 6);
+            assertReadOnly(primary, topic);
+
+            standby.awaitOutput("waiting for an open transaction", impatient);
+            standbyBroker.kill9();
+            standbyBroker.start();
+            assertReadOnly(standby, topic);
+            producer.commitTransaction();
+        }
+        link("rollback").ok();
+        assertThat(primary.read(topic, READ_COMMITTED)).hasSize(6);
+        assertStandbyAgain(topic);
+    }
+
+    @Test
+    void anOperatorCanRemoveTheFenceAndALaterRollbackSavesThoseWrites() throws Exception {
+        primary.createTopic(topic, 1);
+        primary.produce(topic, 0, 3);
+        standby.link(topic, primary, topic);
+        link("cutover").ok();
+        assertThat(primary.mlog("link", "unfence", topic + "x", "--yes").exit()).isNotZero();
+        assertThat(primary.mlog("link", "unfence", topic).err()).contains("add --yes");
+        assertReadOnly(primary, topic);
+        primary.mlog("link", "unfence", topic, "--yes").ok();
+        primary.produce(topic, 3, 5);
+        standby.produce(topic, 5, 9);
+
+        assertThat(standby.mlog("link", "rollback", topic, "--yes", "--reverse-from", primary.address()).err()).contains("belongs to cluster", "nothing was changed");
+        assertThat(link("rollback").ok().out()).contains("at least 2 offsets");
+        assertThat(savedKeys(topic + "-0")).containsOnly("3", "4");
+        assertStandbyAgain(topic);
+    }
+
+    /** The cluster in the middle requires TLS and SCRAM, as a source and for the reverse link. */
+    @Test
+    void aChainOfThreeClustersHasNoProducerIdCollision(@TempDir Path directory) throws Exception {
+        String other = topic + "-other";
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 1);
+                Logins logins = Logins.securing(directory.resolve("security"), cluster)) {
+            cluster.start();
+            logins.admit();
+            SecureFiles secure = logins.files();
+            String credentials = secure.client(SecureFiles.ADMIN).resolve("client.conf").toString();
+            try (Site middle = Site.at(cluster.addresses())) {
+                primary.createTopic(topic, 1);
+                primary.createTopic(other, 1);
+                primary.produce(topic, 0, 5);
+                secure.mlog("link", "create", topic, "--from", primary.address(), "--topics", topic + ".*").ok();
+                standby.mlog("link", "create", topic, "--from", middle.address(), "--topics", topic, "--source-config", credentials, "--yes").ok();
+                standby.awaitCopy(primary, topic);
+                secure.mlog("link", "cutover", topic, "--yes").ok();
+                middle.produce(topic, 5, 10);
+                link("cutover").ok();
+                standby.produce(topic, 10, 15);
+
+                assertThat(standby.read(topic, READ_COMMITTED)).hasSize(15);
+                TopicPartition partition = new TopicPartition(topic, 0);
+                assertThat(standby.admin().describeProducers(List.of(partition)).partitionResult(partition).get().activeProducers())
+                        .as("the ranges of the producer IDs").extracting(state -> state.producerId() >> 20).hasSize(3).doesNotHaveDuplicates();
+
+                assertThat(secure.mlog("link", "rollback", topic, "--yes").err()).contains("first run the rollback in that cluster");
+                assertThat(link("rollback").ok().out()).contains("leaves link " + topic);
+                middle.assertCopy(standby, topic);
+
+                middle.produce(other, 0, 5);
+                assertThat(secure.mlog("link", "rollback", topic, "--yes").err()).contains("--reverse-config", "nothing was changed");
+                secure.mlog("link", "rollback", topic, "--yes", "--reverse-config", credentials).ok();
+                primary.assertCopy(middle, other);
+            }
+        }
+    }
+
+    private Ran link(String command) throws Exception {
+        return standby.mlog("link", command, topic, "--yes");
+    }
+
+    private static Stream<BrokerProcess> brokers() {
+        return IntStream.rangeClosed(1, primaries.size()).mapToObj(primaries::node);
+    }
+
+    /** Writes ten records. */
+    private static void assertStandbyAgain(String name) throws Exception {
+        primary.produce(name, 300, 310);
+        standby.assertCopy(primary, name);
+        assertReadOnly(standby, name);
+    }
+
+    /** Appends records without a key, until the earlier records have left the local disk. */
+    private static void moveToRemoteStore(Site site, String name) throws Exception {
+        TieredTopic tiered = new TieredTopic(site.admin(), name, "");
+        tiered.set(Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
+        long end = Collections.max(site.ends(name).values());
+        try (var producer = KafkaClients.producer(site.address(), Map.of())) {
+            for (int i = 0; i < 3; i++) {
+                producer.send(new ProducerRecord<>(name, new byte[600_000])).get();
+            }
+        }
+        tiered.awaitOnlyRemote(end);
+    }
+
+    private static List<String> savedKeys(String partition) throws Exception {
+        List<String> keys = new ArrayList<>();
+        for (BrokerProcess broker : brokers().toList()) {
+            for (Path file : Folders.files(broker.dataDir())) {
+                if (file.toString().matches(".*/" + partition + "/\\d+-cut-\\d+\\.log")) {
+                    for (var batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(file))).batches()) {
+                        for (var record : batch) {
+                            if (!batch.isControlBatch() && record.hasKey()) {
+                                keys.add(UTF_8.decode(record.key()).toString());
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        return keys;
+    }
+
+    /** Even the smallest record gets the retriable error. A change of the leader epoch can precede it. */
+    static void assertReadOnly(Site site, String name) {
+        try (var producer = KafkaClients.producer(site.address(), Map.of("enable.idempotence", false, "retries", 0, "acks", "1"))) {
+            Await.until(Site.LIMIT, "the rejection of a write", () -> {
+                try {
+                    throw new AssertionError("wrote " + producer.send(new ProducerRecord<>(name, 0, null, null)).get());
+                } catch (ExecutionException e) {
+                    return e.getCause() instanceof NotEnoughReplicasException;
+                }
+            });
+        }
+    }
+
+    /** Registers a primitive Avro type, and returns the schema ID. */
+    static String register(BrokerProcess broker, String subject, String type) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://%s/subjects/%s/versions".formatted(broker.address(), subject)))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"schema\":\"\\\"%s\\\"\"}".formatted(type))).build();
+        Matcher id = Pattern.compile("\"id\":(\\d+)").matcher("");
+        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            Await.until(Site.LIMIT, "the registry", () -> id.reset(http.send(request, HttpResponse.BodyHandlers.ofString()).body()).find());
+        }
+        return id.group(1);
+    }
+}
