@@ -122,7 +122,8 @@ final class ArchitectureTest {
                                     "rpc",
                                     "cluster",
                                     "config")),
-                    Map.entry("console", List.of("model", "services", "protocol", "client")),
+                    Map.entry("links", List.of("model", "records", "storage", "core", "metrics", "services", "partitions", "groups", "protocol", "client", "kafka", "inspection", "rpc", "cluster", "config", "features")),
+Map.entry("console", List.of("model", "services", "protocol", "client")),
                     Map.entry(
                             "broker",
                             List.of(
@@ -143,7 +144,7 @@ final class ArchitectureTest {
                                     "shares",
                                     "tiering",
                                     "config",
-                                    "features")),
+                                    "features", "links")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -324,7 +325,7 @@ final class ArchitectureTest {
         return List.of(
                 onlyIn(
                         "org.apache.kafka..",
-                        "io.mlog.kafka..",
+                        "io.mlog.kafka..", "io.mlog.links..",
                         "io.mlog.groups..",
                         "io.mlog.shares..",
                         "io.mlog.cli.bench.."),

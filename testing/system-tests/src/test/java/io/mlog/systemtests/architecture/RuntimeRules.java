@@ -66,6 +66,9 @@ final class RuntimeRules {
                             "io.mlog.broker.security..",
                             "io.mlog.partitions.flush..")
                     .and()
+                    // A link's source is another cluster, with its own versions and credentials.
+                    .doNotHaveFullyQualifiedName("io.mlog.links.source.SourceClients")
+                    .and()
                     .haveNameNotMatching(FACTORIES)
                     .should()
                     .accessTargetWhere(CREATES_POOL.or(CREATES_THREAD).or(USES_SOCKET))
