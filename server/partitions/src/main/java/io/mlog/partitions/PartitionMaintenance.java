@@ -170,8 +170,13 @@ public final class PartitionMaintenance implements FlushTarget {
                 settings.retentionMs(),
                 settings.retentionBytes(),
                 highWatermark,
-                replica.link().isCopy() ? 0 : highWatermark,
+                knowsLink() && !replica.link().isCopy() ? highWatermark : 0,
                 false);
+    }
+
+    /** A replica is hosted a moment before it receives its first metadata. */
+    private boolean knowsLink() {
+        return !replica.role().equals(LeaderlessReplica.FOR_METADATA);
     }
 
     /**
@@ -273,7 +278,7 @@ public final class PartitionMaintenance implements FlushTarget {
             return how.isPresent() && mayChangeLog()
                     ? replica.log()
                             .compaction(
-                                    how.get(),
+                                    how.get().keepingTombstonesFrom(knowsLink() ? replica.link().rollbackOffset() : 0),
                                     replica.nowMs(),
                                     replica.tiered().compactableEnd(),
                                     replica.allInSync())

@@ -11,9 +11,11 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetGap;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
+import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.PartitionFetched;
 import io.mlog.storage.memory.MemoryFileStore;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +176,32 @@ final class LinkedLogTest extends LinkedReplicas {
 
         assertThat(CommittedReader.readCommitted(leader)).containsExactly("k2");
         assertThat(CommittedReader.readCommitted(second)).containsExactly("k1", "k2");
+    }
+
+    @Test
+    void tombstonesAfterTheCutoverStayUntilTheLinkIsDeleted() {
+        source.produce(Acks.LEADER, tombstone("before"));
+        copy();
+        elect(leader, new LinkView.Writable(1));
+        leader.produce(Acks.LEADER, tombstone("after"));
+        replicate(leader);
+        leader.compact();
+        leader.compact();
+        leader.compacted(true);
+        assertThat(leader.log()).containsExactly("1=");
+        assertThat(leader.partition.maintenance().wantsCompaction()).isFalse();
+
+        elect(leader, LinkView.WRITABLE);
+        time.pass(86_400_000);
+        assertThat(leader.partition.maintenance().wantsCompaction()).isTrue();
+        leader.compact();
+        assertThat(leader.log()).isEmpty();
+    }
+
+    private ByteBuffer tombstone(String key) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(128, 1024);
+        builder.append(time.millis(), StandardCharsets.UTF_8.encode(key), null, List.of());
+        return builder.build();
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What clients may still do while a cluster link copies, promotes or fences a partition (R15). */
 final class ReadOnlyPartitionTest extends LinkedReplicas {
-    private static final LinkView FENCED = new LinkView.Fenced("the source of link 'old'");
+    private static final LinkView FENCED = new LinkView.Fenced("the source of link 'old'", 0);
 
     static List<LinkView> states() {
         return List.of(FOLLOWING, FENCED, new LinkView.Promoting("old", 1_000_000), new LinkView.Truncating("old", 0, 0));

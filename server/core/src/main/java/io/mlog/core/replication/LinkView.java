@@ -5,10 +5,10 @@ package io.mlog.core.replication;
  * the leader epoch.
  */
 public sealed interface LinkView {
-    LinkView WRITABLE = new Writable();
+    LinkView WRITABLE = new Writable(Long.MAX_VALUE);
 
     /** The topic is not linked, or is promoted. */
-    record Writable() implements LinkView {}
+    record Writable(long rollbackOffset) implements LinkView {}
 
     /** The leader appends only the batches of the link's source. */
     record Following(String link) implements LinkView {}
@@ -33,11 +33,19 @@ public sealed interface LinkView {
      *
      * @param destination names that cluster in error messages
      */
-    record Fenced(String destination) implements LinkView {}
+    record Fenced(String destination, long rollbackOffset) implements LinkView {}
 
     /** Whether the log is an unpromoted copy, whose retention and transactions are the source's. */
     default boolean isCopy() {
         return followsSource() || this instanceof Promoting;
+    }
+
+    /**
+     * The first offset that a rollback would return to the source, or {@link Long#MAX_VALUE}. The
+     * source still has the keys that later tombstones delete, so compaction keeps those tombstones.
+     */
+    default long rollbackOffset() {
+        return Long.MAX_VALUE;
     }
 
     /** Whether the source decides what the log contains. */

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The controller's part in the truncation of a linked partition (R16). */
+/** What the metadata lets the replicas of a linked partition remove (R15, R16). */
 final class LinkTruncationsTest {
     private static final TopicId TOPIC = new TopicId(7, 7);
     private static final TopicIdPartition FIRST = new TopicIdPartition(TOPIC, 0);
@@ -63,6 +63,18 @@ final class LinkTruncationsTest {
         truncateBothAt(5);
         commit(new RemoteChange.Truncated(FIRST, epoch()));
         assertThat(cluster.image().remote().of(FIRST).gaps()).containsExactly(early);
+    }
+
+    @Test
+    void replicasKnowTheCutoverOffsetUntilTheLinkIsDeleted() {
+        cluster.done(new ChangeLink(new LinkStep.CutOver(TOPIC, List.of(4L, 9L), false)));
+        assertThat(view(1)).isEqualTo(new LinkView.Writable(9));
+        cluster.done(new ChangeLink(new LinkStep.BeginRollback(TOPIC)));
+        assertThat(view(1).rollbackOffset()).isEqualTo(9);
+
+        cluster.done(new ChangeLink(new LinkStep.FinishRollback(TOPIC)));
+        cluster.done(new ChangeLink(new LinkStep.Delete("old", false)));
+        assertThat(view(1).rollbackOffset()).isEqualTo(Long.MAX_VALUE);
     }
 
     private void truncateBothAt(long offset) {

@@ -11,9 +11,14 @@ package io.mlog.storage.compaction;
  *     ratio, at least 1 ({@code max.compaction.lag.ms})
  * @param deleteRetentionMs how long a tombstone is kept after it was first cleaned, at least 0
  *     ({@code delete.retention.ms})
+ * @param tombstonesNeededFrom offset from which tombstones stay after that time too
  */
 public record CompactionConfig(
-        double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs) {
+        double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs, long tombstonesNeededFrom) {
+    public CompactionConfig(double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs) {
+        this(minDirtyRatio, minLagMs, maxLagMs, deleteRetentionMs, Long.MAX_VALUE);
+    }
+
     public CompactionConfig {
         boolean possible =
                 minDirtyRatio >= 0
@@ -32,5 +37,9 @@ public record CompactionConfig(
                             + ", delete.retention.ms "
                             + deleteRetentionMs);
         }
+    }
+
+    public CompactionConfig keepingTombstonesFrom(long offset) {
+        return new CompactionConfig(minDirtyRatio, minLagMs, maxLagMs, deleteRetentionMs, offset);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Set;
  *     io.mlog.storage.log.ProducerState#lastBatchesBelow}
  * @param lastMarkers offsets of the producers' last markers, which stay
  * @param markersNeededFrom offset from which all markers stay
+ * @param tombstonesNeededFrom offset from which tombstones outlast their horizon
  * @param segmentBytes size up to which segments are joined
  * @param cuts {@link io.mlog.storage.log.LogCompactor#cuts} at that time
  */
@@ -29,6 +30,7 @@ public record CompactionRange(
         Map<Long, Long> lastBatches,
         Set<Long> lastMarkers,
         long markersNeededFrom,
+        long tombstonesNeededFrom,
         int segmentBytes,
         int cuts) {
     public CompactionRange {

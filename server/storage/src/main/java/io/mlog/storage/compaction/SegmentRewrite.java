@@ -24,6 +24,9 @@ import java.nio.ByteBuffer;
  * a tombstone does.
  */
 final class SegmentRewrite {
+    /** How soon a log is compacted again for tombstones that have outlasted their horizon. */
+    private static final long RECHECK_MS = 86_400_000;
+
     private final CompactionRange range;
     private final CompactedTransactions transactions;
     private final long reached;
@@ -156,7 +159,9 @@ final class SegmentRewrite {
                 horizonMs = horizonOfNow();
             }
             if (tombstones) {
-                earliestHorizonMs = Math.min(earliestHorizonMs, horizonMs);
+                boolean held = BatchHeader.lastOffset(batch, 0) >= range.tombstonesNeededFrom();
+                long dueMs = held ? Math.max(horizonMs, range.nowMs() + RECHECK_MS) : horizonMs;
+                earliestHorizonMs = Math.min(earliestHorizonMs, dueMs);
             }
             write(batch, rewritten, needsHorizon ? horizonMs : -1);
         } catch (MlogException e) {
@@ -171,7 +176,7 @@ final class SegmentRewrite {
         if (!memory.keys().select(record) || record.offset() < memory.keys().get()) {
             return false;
         }
-        return record.hasValue() || horizonMs < 0 || range.nowMs() < horizonMs;
+        return record.hasValue() || horizonMs < 0 || range.nowMs() < horizonMs || record.offset() >= range.tombstonesNeededFrom();
     }
 
     private long horizonOfNow() {

@@ -218,6 +218,7 @@ final class LogCompactor implements CompactedLog {
                         producers.lastBatchesBelow(end),
                         producers.lastMarkers(),
                         markersNeededFrom,
+                        config.tombstonesNeededFrom(),
                         segmentBytes,
                         cuts());
         return Optional.of(new CompactionRun(this, range, log.search()));

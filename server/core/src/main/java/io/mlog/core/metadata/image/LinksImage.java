@@ -84,7 +84,7 @@ public record LinksImage(
     public LinkView view(TopicId id, int partition) {
         LinkedTopic topic = topics.get(id);
         if (topic == null) {
-            return fenceOf(id);
+            return fenceOf(id, Long.MAX_VALUE);
         }
         LinkedTopic.Truncation truncation = topic.truncations().get(partition);
         return switch (topic.state()) {
@@ -94,14 +94,14 @@ public record LinksImage(
                             : new LinkView.Truncating(
                                     topic.link(), truncation.offset(), truncation.saveFrom());
             case PROMOTING -> new LinkView.Promoting(topic.link(), topic.promotionEpoch());
-            case PROMOTED -> fenceOf(id);
-            case FENCED -> new LinkView.Fenced("the source of link '%s'".formatted(topic.link()));
+            case PROMOTED -> fenceOf(id, topic.cutoverOffset(partition));
+            case FENCED -> new LinkView.Fenced("the source of link '%s'".formatted(topic.link()), topic.cutoverOffset(partition));
         };
     }
 
-    private LinkView fenceOf(TopicId id) {
+    private LinkView fenceOf(TopicId id, long rollbackOffset) {
         String cluster = fences.get(id);
-        return cluster == null ? LinkView.WRITABLE : new LinkView.Fenced("cluster " + cluster);
+        return cluster == null ? new LinkView.Writable(rollbackOffset) : new LinkView.Fenced("cluster " + cluster, rollbackOffset);
     }
 
     /** Whether neither a link nor a fence keeps clients from writing to the topic. */
