@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A Python with Confluent's serializers, in a directory under {@code target}. micromamba installs
  * it once from conda-forge; later runs need no network. Any thread.
  */
-final class PythonSerializers {
+public final class PythonSerializers {
     private static final Path MODULE = Checkout.root().resolve("testing/system-tests");
     private static final Duration INSTALL_LIMIT = Duration.ofMinutes(4);
     private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
@@ -23,7 +23,7 @@ final class PythonSerializers {
     private PythonSerializers() {}
 
     /** Skips the test if the packages are not installed and cannot be. */
-    static void requireOrSkip() throws Exception {
+    public static void requireOrSkip() throws Exception {
         ONE_AT_A_TIME.lockInterruptibly();
         try {
             if (installation == null) {
@@ -38,7 +38,7 @@ final class PythonSerializers {
         }
     }
 
-    static Launch python(String... arguments) {
+    public static Launch python(String... arguments) {
         String python = MODULE.resolve("target/python/bin/python").toString();
         return Launch.of(python, "-I", "-X", "utf8").with(arguments);
     }

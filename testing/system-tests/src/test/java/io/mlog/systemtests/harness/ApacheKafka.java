@@ -188,6 +188,11 @@ public final class ApacheKafka implements AutoCloseable {
         return port(broker, Listener.CLIENT);
     }
 
+    /** A second plaintext port, which {@link #advertising} does not affect. */
+    public int directPort(int broker) {
+        return port(broker, Listener.INTERNAL);
+    }
+
     public int size() {
         return firstPorts.size();
     }

@@ -21,10 +21,11 @@ public final class CuttingProxy implements AutoCloseable {
     private static final int MOST_CONNECTIONS = 64;
 
     private final ServerSocket listener;
-    private final int brokerPort;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong answerBytesLeft = new AtomicLong(Long.MAX_VALUE);
     private final AtomicLong cuts = new AtomicLong();
+    private volatile int brokerPort;
+    private volatile boolean dropsResponses;
 
     private CuttingProxy(ServerSocket listener, int brokerPort) {
         this.listener = listener;
@@ -42,6 +43,23 @@ public final class CuttingProxy implements AutoCloseable {
     /** From now on cuts all connections once, when the broker has answered so many bytes more. */
     public void cutAfterAnswerBytes(long bytes) {
         answerBytesLeft.set(bytes);
+    }
+
+    /** From now on passes requests to the broker, but discards its responses. */
+    public void dropResponses() {
+        dropsResponses = true;
+    }
+
+    /**
+     * Leads new connections to another broker, as a change in DNS does. Connections that have lost
+     * responses are closed.
+     */
+    public void leadTo(int port) {
+        brokerPort = port;
+        if (dropsResponses) {
+            cutAll();
+            dropsResponses = false;
+        }
     }
 
     /** How often connections were cut. */
@@ -75,7 +93,9 @@ public final class CuttingProxy implements AutoCloseable {
                 if (answers && cutsNow(read)) {
                     return;
                 }
-                out.write(buffer, 0, read);
+                if (!answers || !dropsResponses) {
+                    out.write(buffer, 0, read);
+                }
             }
         } catch (IOException e) {
             // Either side went away; so does the other, below.
