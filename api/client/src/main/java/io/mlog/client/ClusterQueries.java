@@ -87,7 +87,8 @@ final class ClusterQueries {
                                         .map(answers::get)
                                         .flatMap(answer -> atLeader(partition, answer))
                                         .orElseGet(() -> elsewhere.apply(partition)))
-                        .toList());
+                        .toList(),
+                first.link());
     }
 
     private static Optional<DescribeTopic.Partition> atLeader(

@@ -75,7 +75,8 @@ record ShareLag(DescribeGroup.Response group, ShareProgress progress) {
                 backlog,
                 backlog > 0 ? lag.nextMs() : OptionalLong.empty(),
                 lag.heldBack() && hasConfig("share.isolation.level", "read_committed"),
-                lag.gaps());
+                lag.gaps(),
+                lag.readOnly());
     }
 
     /**

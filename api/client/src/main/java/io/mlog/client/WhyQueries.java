@@ -6,6 +6,7 @@ import io.mlog.client.why.HoldingTransaction;
 import io.mlog.client.why.ShareProgress;
 import io.mlog.client.why.Why;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
@@ -92,7 +93,12 @@ final class WhyQueries {
     private Stream<Finding> warnings(GroupOverview overview) {
         GroupLag lag = new GroupLags(caller, new LiveNodes(caller)).one(overview.group());
         return new Inspector(caller)
-                .groupFindings(lag).stream().filter(each -> !each.level().equals(Finding.NOTE));
+                .groupFindings(lag).stream().filter(WhyQueries::addsToExplanation);
+    }
+
+    private static boolean addsToExplanation(Finding finding) {
+        return !finding.level().equals(Finding.NOTE)
+                || finding.cause().equals(FindingCause.LINKED_GROUP.name());
     }
 
     private DescribeCluster.Response cluster() {

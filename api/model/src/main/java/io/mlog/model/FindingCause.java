@@ -48,6 +48,7 @@ public enum FindingCause {
     BEHIND,
     MEMBER_STALLED,
     NO_READER,
+    LINKED_GROUP,
     REBALANCING,
     AT_TRANSACTION,
     OFFSET_BEYOND_END,

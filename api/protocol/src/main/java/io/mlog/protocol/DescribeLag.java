@@ -61,6 +61,7 @@ public final class DescribeLag {
      *     it has no timestamp
      * @param heldBack whether an open transaction blocks the consumer
      * @param gaps the offsets that restores have skipped
+     * @param readOnly whether a cluster link keeps producers from writing to the topic
      */
     public record Lag(
             PartitionOffset at,
@@ -69,9 +70,22 @@ public final class DescribeLag {
             long records,
             OptionalLong nextMs,
             @OmitDefault boolean heldBack,
-            @OmitDefault List<OffsetGap> gaps) {
+            @OmitDefault List<OffsetGap> gaps,
+            @OmitDefault boolean readOnly) {
         public Lag {
             gaps = List.copyOf(gaps);
+        }
+
+        /** The lag in a writable partition. */
+        public Lag(
+                PartitionOffset at,
+                long start,
+                long end,
+                long records,
+                OptionalLong nextMs,
+                boolean heldBack,
+                List<OffsetGap> gaps) {
+            this(at, start, end, records, nextMs, heldBack, gaps, false);
         }
 
         /** The lag in a partition that was never restored. */

@@ -35,19 +35,40 @@ public final class DescribeTopic {
      * @param replicas the replication factor
      * @param configs every effective configuration value, by name
      * @param partitions by index: element i is partition i
+     * @param link empty unless the topic is part of a cluster link
      */
     public record Response(
             String topic,
             TopicId topicId,
             int replicas,
             List<Config> configs,
-            List<Partition> partitions)
+            List<Partition> partitions,
+            Optional<Link> link)
             implements RpcResponse {
         public Response {
             configs = List.copyOf(configs);
             partitions = List.copyOf(partitions);
         }
+
+        /** A topic that is not part of a cluster link. */
+        public Response(
+                String topic,
+                TopicId topicId,
+                int replicas,
+                List<Config> configs,
+                List<Partition> partitions) {
+            this(topic, topicId, replicas, configs, partitions, Optional.empty());
+        }
     }
+
+    /**
+     * A topic's part in a cluster link.
+     *
+     * @param name empty if the link belongs to another cluster, which has fenced the topic
+     * @param writable whether producers can write to the topic in this cluster
+     * @param sentence a human-readable description of the state
+     */
+    public record Link(Optional<String> name, boolean writable, String sentence) {}
 
     /**
      * A configuration value.

@@ -95,7 +95,8 @@ final class LagLookup {
                                 records,
                                 OptionalLong.empty(),
                                 false,
-                                gaps));
+                                gaps,
+                                logs.isReadOnly(at.topic())));
             }
             // Whoever stands beyond the last stable offset reads uncommitted records.
             Next next =
@@ -116,7 +117,8 @@ final class LagLookup {
                             next.mayExist || heldBack ? records : 0,
                             nextMs < 0 ? OptionalLong.empty() : OptionalLong.of(nextMs),
                             heldBack,
-                            gaps));
+                            gaps,
+                            logs.isReadOnly(at.topic())));
         } catch (MlogException unreadable) {
             return Optional.empty(); // the caller misses it, and ListFindings says why
         }

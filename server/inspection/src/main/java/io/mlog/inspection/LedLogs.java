@@ -1,5 +1,6 @@
 package io.mlog.inspection;
 
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -84,6 +85,11 @@ final class LedLogs {
 
     List<OffsetGap> gaps(TopicPartition partition) {
         return services.topics().metadata().gaps(partition);
+    }
+
+    boolean isReadOnly(String topic) {
+        MetadataImage image = services.topics().metadata();
+        return image.topic(topic).filter(each -> !image.links().isWritable(each.id())).isPresent();
     }
 
     private boolean leads(TopicImage topic, int partition) {

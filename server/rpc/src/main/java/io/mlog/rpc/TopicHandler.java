@@ -204,7 +204,8 @@ final class TopicHandler {
                         : List.of(),
                 topic.partitions().stream()
                         .map(partition -> partition(topic.name(), partition, nodes))
-                        .toList());
+                        .toList(),
+                TopicLink.of(services.topics().metadata().links(), topic.id()));
     }
 
     private static DescribeTopic.Config config(ConfigEntry entry) {

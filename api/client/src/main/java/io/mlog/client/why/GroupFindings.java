@@ -40,6 +40,7 @@ final class GroupFindings {
         REBALANCING(FindingCause.REBALANCING),
         MEMBER_STALLED(FindingCause.MEMBER_STALLED),
         NO_READER(FindingCause.NO_READER),
+        LINKED_GROUP(FindingCause.LINKED_GROUP),
         AT_TRANSACTION(FindingCause.AT_TRANSACTION),
         BEHIND(FindingCause.BEHIND),
         LEADER_SILENT(FindingCause.LEADER_SILENT),
@@ -91,6 +92,9 @@ final class GroupFindings {
         if (here.at().offset() > here.end()) {
             return Optional.of(Cause.OFFSET_BEYOND_END);
         }
+        if (here.readOnly() && lag.group().members().isEmpty() && here.at().offset() >= here.start()) {
+            return Optional.of(Cause.LINKED_GROUP);
+        }
         boolean fresh = here.nextMs().isPresent() && lag.waitingMs(place.partition()) < STALLED_MS;
         return here.records() == 0 || (fresh && place.member().isPresent())
                 ? Optional.empty()
@@ -130,7 +134,7 @@ final class GroupFindings {
                     case REBALANCING, MEMBER_STALLED, NO_READER, BEHIND ->
                             waitingMs > LONG_WAIT_MS || (ageUnknown && silentMs > LONG_WAIT_MS);
                     // For the first two the topic or the broker has the warning.
-                    case AT_TRANSACTION, LEADER_SILENT, NOTHING_COMMITTED -> false;
+                    case AT_TRANSACTION, LEADER_SILENT, NOTHING_COMMITTED, LINKED_GROUP -> false;
                 };
         String name = lag.group().group();
         String behind = waitingMs > 0 ? " is %s behind".formatted(Phrases.span(waitingMs)) : "";
@@ -171,6 +175,7 @@ final class GroupFindings {
             case NO_READER ->
                     "no member is assigned to %s; the last commit was %s ago"
                             .formatted(where, silence);
+            case LINKED_GROUP -> linked(where);
             case AT_TRANSACTION ->
                     "the group is blocked by an open transaction in %s and will continue when the transaction ends"
                             .formatted(where);
@@ -183,6 +188,11 @@ final class GroupFindings {
                     "the lag in %s is unknown because no offset has been committed by %s"
                             .formatted(where, who);
         };
+    }
+
+    static String linked(String partitions) {
+        return "the group has no members here, and a cluster link keeps %s read-only; its consumers may be running in the other cluster"
+                .formatted(partitions);
     }
 
     private long silentMs(GroupOverview.Place place) {

@@ -45,6 +45,7 @@ final class ShareBacklog {
 
     static List<ShareCause> causes(GroupLag lag, ShareProgress share) {
         ShareBacklog all = new ShareBacklog(lag, share);
+        all.linked();
         all.transactions();
         all.withoutMember();
         all.fullWindows();
@@ -53,6 +54,24 @@ final class ShareBacklog {
         all.notStarted();
         all.skipped();
         return all.causes;
+    }
+
+    private void linked() {
+        List<TopicPartition> linked =
+                claim(
+                        each -> group.members().isEmpty() && each.inFlight() == 0,
+                        partition ->
+                                Optional.ofNullable(lag.lags().get(partition))
+                                        .filter(DescribeLag.Lag::readOnly)
+                                        .isPresent());
+        if (!linked.isEmpty()) {
+            add(
+                    Finding.NOTE,
+                    FindingCause.LINKED_GROUP,
+                    linked,
+                    GroupFindings.linked(Phrases.partitions(linked)),
+                    List.of());
+        }
     }
 
     private void transactions() {

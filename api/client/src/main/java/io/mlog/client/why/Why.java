@@ -46,7 +46,13 @@ public final class Why {
         return topic.partitions().stream()
                 .filter(each -> each.partition() == partition)
                 .findFirst()
-                .map(found -> PartitionWhy.sentences(topic, found, cluster, holding, nowMs));
+                .map(found -> {
+                    List<String> sentences =
+                            new ArrayList<>(
+                                    PartitionWhy.sentences(topic, found, cluster, holding, nowMs));
+                    topic.link().ifPresent(link -> sentences.add(link.sentence()));
+                    return sentences;
+                });
     }
 
     /**
@@ -85,6 +91,7 @@ public final class Why {
                                                         "partition needs",
                                                         "partitions need")
                                                 + " attention"));
+        topic.link().ifPresent(link -> sentences.add(link.sentence()));
         long leaderless = ailing.stream().filter(each -> each.leaderNodeId().isEmpty()).count();
         if (leaderless > 0) {
             sentences.add(

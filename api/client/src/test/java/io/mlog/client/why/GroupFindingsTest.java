@@ -36,6 +36,21 @@ class GroupFindingsTest {
     })
     void oneCauseIsOneFinding(
             String state, long offset, long waitingSeconds, long silentSeconds, String expected) {
+        assertThat(findings(state, offset, waitingSeconds, silentSeconds, false)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Empty, 50, note LINKED_GROUP 2",
+        "Empty, 5, warning RECORDS_DELETED 2",
+        "Stable, 50, warning MEMBER_STALLED 2"
+    })
+    void aGroupOfALinkedTopicNeedsNoMembers(String state, long offset, String expected) {
+        assertThat(findings(state, offset, 90, 30, true)).isEqualTo(expected);
+    }
+
+    private static String findings(
+            String state, long offset, long waitingSeconds, long silentSeconds, boolean readOnly) {
         List<TopicPartition> partitions =
                 List.of(new TopicPartition("t", 0), new TopicPartition("t", 1));
         DescribeGroup.Response group =
@@ -70,11 +85,12 @@ class GroupFindingsTest {
                             waitingSeconds < 0
                                     ? OptionalLong.empty()
                                     : OptionalLong.of(NOW_MS - 1000 * waitingSeconds),
-                            false));
+                            false,
+                            List.of(),
+                            readOnly));
         }
 
-        assertThat(
-                        new GroupLag(group, lags, NOW_MS)
+        return new GroupLag(group, lags, NOW_MS)
                                 .findings().stream()
                                         .map(each ->
                                                 each.level()
@@ -82,8 +98,7 @@ class GroupFindingsTest {
                                                         + each.cause()
                                                         + " "
                                                         + each.partitions())
-                                        .collect(Collectors.joining()))
-                .isEqualTo(expected);
+                                        .collect(Collectors.joining());
     }
 
     @Test

@@ -45,6 +45,7 @@ class ShareWhyTest {
     private long discarded;
     private boolean full;
     private boolean heldBack;
+    private boolean readOnly;
 
     @Test
     void aBusyGroupWithAFreshBacklogHasNothingWrong() {
@@ -144,6 +145,17 @@ class ShareWhyTest {
 
         events = List.of(new DescribeGroup.Event(NOW_MS - 25 * 3_600_000, "LEFT", 3, "m1 left"));
         assertThat(findings()).containsExactly("note NO_READER");
+    }
+
+    @Test
+    void aGroupOfALinkedTopicIsNotAdvisedToStartAMember() {
+        members = List.of();
+        backlog = 30;
+        waitingMs = 61_000;
+        readOnly = true;
+
+        assertThat(findings()).containsExactly("note LINKED_GROUP");
+        assertThat(why()).doesNotContain("Start a member");
     }
 
     @Test
@@ -334,7 +346,9 @@ class ShareWhyTest {
                                 START + backlog,
                                 backlog,
                                 OptionalLong.of(NOW_MS - waitingMs),
-                                heldBack)),
+                                heldBack,
+                                List.of(),
+                                readOnly)),
                 NOW_MS,
                 Optional.of(
                         new ShareProgress(

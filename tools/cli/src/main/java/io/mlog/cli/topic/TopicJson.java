@@ -41,6 +41,7 @@ final class TopicJson {
         object.put("replicas", topic.replicas());
         object.put("partitions", topic.partitions().stream().map(TopicJson::partition).toList());
         object.put("configs", topic.configs().stream().map(TopicJson::config).toList());
+        topic.link().ifPresent(link -> object.put("link", link));
         return JsonText.of(object);
     }
 

@@ -74,11 +74,12 @@ final class TopicText {
                         "FOLLOWER LAG",
                         "STATE");
         topic.partitions().forEach(partition -> row(partitions, partition));
-        return "topic %s   id %s   replication factor %d\n\n%s\n%s%s"
+        return "topic %s   id %s   replication factor %d\n%s\n%s\n%s%s"
                 .formatted(
                         topic.topic(),
                         topic.topicId(),
                         topic.replicas(),
+                        topic.link().map(link -> Printable.of(link.sentence()) + "\n").orElse(""),
                         partitions.text(),
                         remote(topic.partitions()),
                         configs(topic.configs(), all));
