@@ -151,3 +151,27 @@ groups:
           summary: "The backup of the cluster's metadata is {{ $value | humanizeDuration }} overdue"
           description: "A restore would lack the latest changes and uploads. Run 'mlog why cluster' for the last error."
           runbook: "docs/operations/runbook.md#backup_overdue"
+      - alert: MlogLinkStopped
+        expr: |
+          sum without (
+            state, instance, pod, node, kubernetes_pod_name, kubernetes_node, statefulset_kubernetes_io_pod_name,
+            apps_kubernetes_io_pod_index, controller_revision_hash, app_kubernetes_io_version, topology_kubernetes_io_zone
+          ) (mlog_link_partitions{state="stopped"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions that link {{ $labels.link }} has stopped copying: {{ $value }}"
+          description: "This cluster may have the only copy of some records. Run 'mlog why cluster' for the cause."
+          runbook: "docs/operations/runbook.md#link_stopped"
+      - alert: MlogLinkBehind
+        expr: |
+          max without (
+            instance, pod, node, kubernetes_pod_name, kubernetes_node, statefulset_kubernetes_io_pod_name,
+            apps_kubernetes_io_pod_index, controller_revision_hash, app_kubernetes_io_version, topology_kubernetes_io_zone
+          ) (mlog_link_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} last caught up with its source {{ $value | humanizeDuration }} ago"
+          description: "A failover would lose the records that are not copied. Run 'mlog link describe {{ $labels.link }}'."
+          runbook: "docs/operations/runbook.md#mloglinkbehind"

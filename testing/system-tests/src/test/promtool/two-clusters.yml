@@ -47,6 +47,13 @@ tests:
       - {series: 'mlog_remote_upload_interval_seconds{HEALTHY,FIRST}', values: 60+0x10}
       - {series: 'mlog_remote_backup_lag_seconds{FAULTY,FIRST}', values: 301+0x10}
       - {series: 'mlog_remote_backup_lag_seconds{HEALTHY,FIRST}', values: 300+0x10}
+      - {series: 'mlog_link_partitions{FAULTY,FIRST,link="l",state="stopped"}', values: 1+0x10}
+      - {series: 'mlog_link_partitions{FAULTY,SECOND,link="l",state="stopped"}', values: 1+0x10}
+      - {series: 'mlog_link_partitions{HEALTHY,FIRST,link="l",state="stopped"}', values: 0+0x10}
+      - {series: 'mlog_link_partitions{HEALTHY,FIRST,link="l",state="copying"}', values: 1+0x10}
+      - {series: 'mlog_link_lag_seconds{FAULTY,FIRST,link="l"}', values: 301+0x10}
+      - {series: 'mlog_link_lag_seconds{FAULTY,SECOND,link="l"}', values: 301+0x10}
+      - {series: 'mlog_link_lag_seconds{HEALTHY,FIRST,link="l"}', values: 300+0x10}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 0m
@@ -68,3 +75,5 @@ tests:
           - {value: 1, labels: '{alertname="MlogRemoteReadsFail",severity="critical",FAULTY,FIRST}'}
           - {value: 1, labels: '{alertname="MlogBackupOld",severity="warning",FAULTY,FIRST}'}
           - {value: 1, labels: '{alertname="MlogBackupOverdue",severity="warning",FAULTY,FIRST}'}
+          - {value: 1, labels: '{alertname="MlogLinkStopped",severity="critical",FAULTY,link="l"}'}
+          - {value: 1, labels: '{alertname="MlogLinkBehind",severity="warning",FAULTY,link="l"}'}

@@ -147,8 +147,8 @@ class ClusterTest {
                         "docs/operations/monitoring.md",
                         "docs/reference/metrics.md")) {
             Matcher named =
-                    // This cluster has no remote store; RemoteStoreOutageTest checks those metrics.
-                    Pattern.compile("mlog_(?!remote_)[a-z_]+[a-z]")
+                    // RemoteStoreOutageTest and LinkMonitoringTest check the other metrics.
+                    Pattern.compile("mlog_(?!remote_|link_)[a-z_]+[a-z]")
                             .matcher(Files.readString(Checkout.root().resolve(file)));
             while (named.find()) {
                 if (!file.endsWith("/metrics.md") || !needTlsOrAnError.contains(named.group())) {
