@@ -93,6 +93,9 @@ public final class Console implements Pages, AutoCloseable {
                     route("history", Kind.READ, Charts::read),
                     route("reassignments", Kind.READ, BrokerViews::reassignments),
                     route("transactions", Kind.READ, TransactionViews::list),
+                    route("links", Kind.READ, (visit, _) -> visit.admin().links().list()),
+                    route("link", Kind.READ, LinkViews::one),
+                    route("topic-link", Kind.READ, LinkViews::ofTopic),
                     route("users", Kind.READ, SecurityViews::users),
                     route("acls", Kind.READ, SecurityViews::acls),
                     route("quotas", Kind.READ, SecurityViews::quotas),
@@ -109,6 +112,8 @@ public final class Console implements Pages, AutoCloseable {
                     route("change-quota", Kind.COMMAND, SecurityCommands::changeQuota),
                     route("abort-transaction", Kind.COMMAND, TransactionViews::abort),
                     route("change-setting", Kind.COMMAND, ClusterCommands::changeSetting),
+                    route("pause-link", Kind.COMMAND, LinkViews::pause),
+                    route("resume-link", Kind.COMMAND, LinkViews::resume),
                     route("reassign", Kind.COMMAND, ClusterCommands::reassign),
                     route(
                             "apply-balance",

@@ -18,13 +18,13 @@ import java.util.concurrent.TimeUnit;
  * A Chromium with one page, in which the scenes of {@code console.mjs} are played. Each waits for
  * what it needs, and fails for an error in the page's scripts. One thread at a time.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final String OUTCOME = "outcome: ";
 
     private final BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
     private final Child node;
 
-    Browser() throws Exception {
+    public Browser() throws Exception {
         Tools.requireOrSkip("chromium");
         NodeModules.requireOrSkip();
         String chromium =
@@ -43,43 +43,43 @@ final class Browser implements AutoCloseable {
     }
 
     /** A fresh page without cookies, at this address. */
-    Browser visit(String address) throws Exception {
+    public Browser visit(String address) throws Exception {
         return play("visit", address);
     }
 
-    Browser open(String path) throws Exception {
+    public Browser open(String path) throws Exception {
         return play("open", path);
     }
 
-    Browser see(String text) throws Exception {
+    public Browser see(String text) throws Exception {
         return play("see", text);
     }
 
-    Browser miss(String text) throws Exception {
+    public Browser miss(String text) throws Exception {
         return play("miss", text);
     }
 
-    Browser press(String button) throws Exception {
+    public Browser press(String button) throws Exception {
         return play("press", button);
     }
 
-    Browser follow(String link) throws Exception {
+    public Browser follow(String link) throws Exception {
         return play("follow", link);
     }
 
-    Browser unfold(String text) throws Exception {
+    public Browser unfold(String text) throws Exception {
         return play("unfold", text);
     }
 
-    Browser fill(String label, String text) throws Exception {
+    public Browser fill(String label, String text) throws Exception {
         return play("fill", label, text);
     }
 
-    Browser accessible() throws Exception {
+    public Browser accessible() throws Exception {
         return play("accessible");
     }
 
-    Browser play(String... sceneAndArguments) throws Exception {
+    public Browser play(String... sceneAndArguments) throws Exception {
         node.stdin().write((String.join("\t", sceneAndArguments) + "\n").getBytes(UTF_8));
         node.stdin().flush();
 

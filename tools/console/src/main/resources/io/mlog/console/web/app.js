@@ -1,10 +1,11 @@
 // The frame around the pages, and which page an address means.
 import { html, render, Visitor } from './ui.js';
-import { PREFIX, RUNBOOK_PATH, SCHEMAS_PATH, SECURITY_PATH, TRANSACTIONS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
+import { LINKS_PATH, PREFIX, RUNBOOK_PATH, SCHEMAS_PATH, SECURITY_PATH, TRANSACTIONS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
 import { useAnswer } from './api.js';
 import { inUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
+import { Links } from './links.js';
 import { Overview } from './overview.js';
 import { Runbook } from './runbook.js';
 import { Schemas } from './schemas.js';
@@ -21,6 +22,7 @@ const SECTIONS = {
   [TRANSACTIONS_PATH]: 'Transactions',
   [SCHEMAS_PATH]: 'Schemas',
   '/brokers': 'Brokers',
+  [LINKS_PATH]: 'Links',
   [SECURITY_PATH]: 'Security',
 };
 
@@ -29,7 +31,7 @@ function page(section, part, tab = '') {
   switch (section) {
     case 'topics': return part ? html`<${Topic} key=${part} topic=${part} tab=${tab} />` : html`<${Topics} />`;
     case 'groups': return name ? html`<${Group} key=${name} group=${name} />` : html`<${Groups} />`;
-    case 'console': return html`<${{ runbook: Runbook, transactions: Transactions, security: Security }[part] ?? Schemas} tab=${tab} />`;
+    case 'console': return html`<${{ links: Links, runbook: Runbook, transactions: Transactions, security: Security }[part] ?? Schemas} tab=${tab} />`;
     case 'brokers': return name ? html`<${Broker} key=${name} node=${name} />` : html`<${Brokers} />`;
     default: return html`<${Overview} />`;
   }
@@ -71,7 +73,7 @@ function App() {
 function followLink(event) {
   const address = event.target.closest('a:not([target])')?.getAttribute('href') ?? '';
   const modified = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers|console\/(runbook|schemas|transactions|security))/.test(address.slice(PREFIX.length));
+  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers|console\/(links|runbook|schemas|transactions|security))/.test(address.slice(PREFIX.length));
   if (modified || !isPage) return;
   event.preventDefault();
   go(address);

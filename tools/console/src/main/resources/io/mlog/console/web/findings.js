@@ -1,11 +1,14 @@
 // Findings, each with links to its runbook entry and to the page on which it can be fixed.
 import { html } from './ui.js';
-import { SCHEMAS_PATH, brokerUrl, groupUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
+import { SCHEMAS_PATH, brokerUrl, groupUrl, linkUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
 
 const OF_STORE = ['WRONG_STORE', 'UPLOADS_BEHIND', 'REMOTE_READ_FAILED', 'LEADER_REBUILDING', 'FOLLOWER_NEEDS_STORE', 'BACKUP_OVERDUE'];
 
+export const isOfLink = ({ cause }) => cause.startsWith('LINK');
+
 function remedy({ cause, about, name }) {
   if (OF_STORE.includes(cause)) return [url('/brokers', { name, like: 'remote-' }), 'View store settings'];
+  if (isOfLink({ cause })) return [linkUrl(), 'View links'];
   if (cause === 'TIERING_INACTIVE') return [`${topicUrl(name)}/settings`, 'View configs'];
   if (cause === 'SCHEMAS_LOST') return [url(SCHEMAS_PATH), 'View schemas'];
   if (cause === 'SINGLE_REPLICA') return [url('/topics'), 'View topics'];

@@ -8,7 +8,7 @@ const octal = character =>
   Array.from(new TextEncoder().encode(character), byte => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 
 /** One shell word on one line. Quotes inside $'…' are octal, so a shell without that syntax runs nothing of it. */
-function quoted(word) {
+export function quoted(word) {
   if (/^[\w.,:/@+-][\w.,:=/@+-]*$/.test(word)) return word;
   if (word.search(INVISIBLE) < 0) return `'${word.replaceAll("'", "'\\''")}'`;
   return `$'${word.replace(/['\\]/g, octal).replace(INVISIBLE, octal)}'`;

@@ -1,6 +1,6 @@
 // A topic: its frame, its partitions with their readers, its settings.
 import { html } from './ui.js';
-import { parameters, topicUrl } from './address.js';
+import { linkUrl, parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, duration, number, plural } from './format.js';
@@ -31,15 +31,18 @@ const totals = summary => [
 
 export function Topic({ topic, tab }) {
   const answer = useAnswer('topic', { topic });
+  // This request describes every partition, so it is repeated rarely.
+  const link = useAnswer('topic-link', { topic }, { everyMs: 15_000 }).data?.link;
   return html`
     <${Title} text=${topic}>
-      ${answer.data?.internal === false && html`<${Action} label="Produce record…" dialog=${WriteRecord} topic=${topic} />`}
+      ${answer.data?.internal === false && link?.writable !== false && html`<${Action} label="Produce record…" dialog=${WriteRecord} topic=${topic} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, findings, internal }) => html`
       <p class="quiet">${totals(summary)}</p>
+      ${link && html`<p>${link.sentence} ${link.name && html`<a href=${linkUrl(link.name)}>View link</a>`}</p>`}
       <${Findings} of=${findings} />
       <${Tabs} label="Topic views" tabs=${TABS} current=${tab} addressOf=${path => topicUrl(topic) + (path && `/${path}`)} />
-      <${VIEWS.get(tab) ?? Records} topic=${topic} summary=${summary} internal=${internal} />`}
+      <${VIEWS.get(tab) ?? Records} topic=${topic} summary=${summary} internal=${internal} readOnly=${link?.writable === false} />`}
     <//>`;
 }
 
@@ -59,7 +62,7 @@ const REMOTE_COLUMNS = [
   ['Upload lag', ({ log }) => log?.remote && uploadLag(log.remote), 'number', 'uploadLag'],
 ];
 
-const partitionColumns = (topic, groups, internal, tiered) => [
+const partitionColumns = (topic, groups, writable, tiered) => [
   ['Partition', row => row.partition, '', 'partition'],
   ['Leader', row => row.leader ?? html`<span class="late">none</span>`, 'whole', 'leader'],
   ['Replicas', row => row.replicas.join(', '), 'wide word', 'replicas'],
@@ -69,12 +72,12 @@ const partitionColumns = (topic, groups, internal, tiered) => [
   ['High watermark', ({ log }) => log && number(log.end), 'number', 'end'],
   [tiered ? 'Local size' : 'Size', ({ log }) => log && bytes(log.bytes), 'number wide', 'bytes'],
   ...(tiered ? REMOTE_COLUMNS : []),
-  ['Actions', ({ partition, log }) => !internal && log?.end > log?.start && html`
+  ['Actions', ({ partition, log }) => writable && log?.end > log?.start && html`
     <${Action} label="Delete records…" name="Delete records of partition ${partition}" dialog=${DeleteRecords}
       topic=${topic} partition=${partition} log=${log} />`, 'actions wide'],
 ];
 
-function Partitions({ topic, summary, internal }) {
+function Partitions({ topic, summary, internal, readOnly }) {
   return html`
     <${Reassignments} topic=${topic} />
     <${Answered} answer=${useAnswer('partitions', { ...parameters(), topic })}>${({ partitions, readers }) => html`
@@ -85,7 +88,7 @@ function Partitions({ topic, summary, internal }) {
       ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
       <div class="apart history"><h2>Partitions</h2><${Action} label="Reassign replicas…" dialog=${Reassign} summary=${summary} /></div>
       <${PagedTable} label="Partitions" of=${partitions} id=${row => row.partition}
-        columns=${partitionColumns(topic, readers.rows, internal, partitions.rows.some(row => row.log?.remote))} />`}
+        columns=${partitionColumns(topic, readers.rows, !internal && !readOnly, partitions.rows.some(row => row.log?.remote))} />`}
     <//>`;
 }
 
@@ -93,11 +96,11 @@ function Charts({ topic }) {
   return html`<${History} topic=${topic} />`;
 }
 
-function Settings({ topic, summary, internal }) {
+function Settings({ topic, summary, internal, readOnly }) {
   return html`
     ${!internal && html`
       <div class="buttons">
-        <${Action} label="Add partitions…" dialog=${AddPartitions} summary=${summary} />
+        ${!readOnly && html`<${Action} label="Add partitions…" dialog=${AddPartitions} summary=${summary} />`}
         <${Action} label="Delete topic…" dialog=${DeleteTopic} summary=${summary} />
       </div>`}
     <${TopicConfigs} topic=${topic} />`;
