@@ -96,9 +96,9 @@ final class RunningLinks implements Feature, LinkService {
         requests.on(FenceTopics.Request.class, fences::fence);
         requests.on(UnfenceTopics.Request.class, fences::unfence);
         requests.on(ReverseLink.Request.class, new ReverseLinks(context, definitions)::serve);
-        cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups);
+        cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups, topics);
         switches = new Switches(context, Map.of(
-                SwitchLink.Kind.CUTOVER, new Cutover(context, sources, progress, fence, groups, List.of(topics, access)),
+                SwitchLink.Kind.CUTOVER, new Cutover(context, sources, progress, fence, groups, cutoverChecks, List.of(topics, access)),
                 SwitchLink.Kind.ROLLBACK, new Rollback(context, sources, progress, fence, groups),
                 SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
         requests.on(SwitchLink.Request.class, switches::serve);

@@ -49,14 +49,14 @@ public final class Cutover implements Switch {
     private final CutoverChecks checks;
 
     /** {@code beforeFence} copies what the link no longer copies after the promotion. */
-    public Cutover(FeatureContext context, Sources sources, LinkProgress progress, SourceFence fence, GroupSync groups, List<LinkTask> beforeFence) {
+    public Cutover(FeatureContext context, Sources sources, LinkProgress progress, SourceFence fence, GroupSync groups, CutoverChecks checks, List<LinkTask> beforeFence) {
         this.context = context;
         this.sources = sources;
         this.progress = progress;
         this.fence = fence;
         this.groups = groups;
         this.beforeFence = List.copyOf(beforeFence);
-        this.checks = new CutoverChecks(context.log(), sources, fence, groups);
+        this.checks = checks;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic.Fence;
+import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
 import io.mlog.links.sync.GroupSync;
@@ -35,12 +36,14 @@ public final class CutoverChecks {
     private final Sources sources;
     private final SourceFence fence;
     private final GroupSync groups;
+    private final TopicSync topicSync;
 
-    public CutoverChecks(MetadataLog log, Sources sources, SourceFence fence, GroupSync groups) {
+    public CutoverChecks(MetadataLog log, Sources sources, SourceFence fence, GroupSync groups, TopicSync topicSync) {
         this.log = log;
         this.sources = sources;
         this.fence = fence;
         this.groups = groups;
+        this.topicSync = topicSync;
     }
 
     /** What prevents a cutover of the link's following topics now, as sentences. Blocks. */
@@ -91,6 +94,10 @@ public final class CutoverChecks {
             if (failure.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
                 warnings.add("a cutover needs the source: if it is lost, use 'mlog link failover %s'".formatted(link.name()));
             }
+        }
+        Set<String> omitted = topicSync.problems(link.name()).keySet();
+        if (!omitted.isEmpty()) {
+            warnings.add("the link cannot synchronize %s: run 'mlog why'".formatted(listed(omitted)));
         }
         return Response.plan(
                 "The cutover makes %s writable in this cluster: %s".formatted(Plural.of(topics.size(), "topic"), listed(names(topics))),

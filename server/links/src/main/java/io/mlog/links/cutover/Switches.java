@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.setup.TopicFilter;
 import io.mlog.model.ErrorCode;
@@ -26,8 +27,8 @@ import java.util.concurrent.Executor;
  * Thread-safe; the monitor guards the jobs.
  */
 public final class Switches implements AutoCloseable {
-    /** Further jobs wait in the queue, which holds at most a job and its abort for each link. */
-    private static final int THREADS = 16;
+    /** A job and its abort for each link. */
+    private static final int THREADS = 2 * MetadataLimits.LINKS;
 
     private final FeatureContext context;
     private final Map<Kind, Switch> kinds;

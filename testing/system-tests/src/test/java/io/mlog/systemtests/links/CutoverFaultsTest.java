@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -137,10 +136,7 @@ class CutoverFaultsTest {
     @Test
     void aNewControllerReportsAFenceThatWasLeftAndRemovesItOnlyOnRequest() throws Exception {
         try (var _ = openTransaction(source.address(), Map.of(), name)) {
-            Step interrupt = new Step("fenced 2 topics", () -> {
-                throw new CancellationException();
-            });
-            assertThatThrownBy(() -> run(Kind.CUTOVER, interrupt)).hasCauseInstanceOf(CancellationException.class);
+            interruptCutoverAt("fenced 2 topics");
             killAndRestart(Victim.CONTROLLER);
         }
         target.awaitOutput("the cutover of " + name + " was interrupted", "why");
@@ -163,7 +159,7 @@ class CutoverFaultsTest {
     }
 
     @Test
-    void aRecordAboveTheSourcesHighWatermarkDelaysThePromotion() throws Exception {
+    void aCutoverWaitsForRecordsAboveTheHighWatermarkAndNeverFencesUnattended() throws Exception {
         // Kafka does not advance the high watermark while the ISR is below its minimum.
         String topic = name + "-strict";
         source.createTopic(topic, 1, "min.insync.replicas=3");
@@ -171,11 +167,24 @@ class CutoverFaultsTest {
         kafka.kill9(sourceLeader(topic) % 3 + 1);
         write(source, topic);
 
-        run(Kind.CUTOVER, new Step(topic + "-0 is copied up to offset 0|the lag is 1 offset", kafka::start));
+        interruptCutoverAt("the lag is 1 offset");
+        kafka.start();
+        Await.until(LIMIT, "the controller to give up", () ->
+                cluster.node(view.awaitController(LIMIT, 1)).process().output().contains(name + " failed: its command was interrupted"));
+        assertThat(sizeLimit(source, topic).isDefault()).isTrue();
+
+        run(Kind.CUTOVER);
         assertThat(target.read(topic, IsolationLevel.READ_COMMITTED)).hasSize(1);
     }
 
-    /** An action for the moment at which the progress first matches a regular expression. */
+    private void interruptCutoverAt(String progress) {
+        Step interrupt = new Step(progress, () -> {
+            throw new CancellationException();
+        });
+        assertThatThrownBy(() -> run(Kind.CUTOVER, interrupt)).hasCauseInstanceOf(CancellationException.class);
+    }
+
+    /** An action for the moment at which the progress first contains a text. */
     private record Step(String when, Executable action) {}
 
     /** Runs the switch to its end, which must pass all steps in their order. */
@@ -184,7 +193,7 @@ class CutoverFaultsTest {
         Request start = new Request(name, kind, Action.START, List.of(), false, OptionalLong.of(LIMIT.toMillis()));
         try (AdminClient admin = AdminClient.connect(ConnectionConfig.builder().addresses(cluster.addresses()).requestTimeout(LIMIT).build())) {
             Response result = admin.links().runSwitch(start, progress -> {
-                if (!remaining.isEmpty() && Pattern.compile(remaining.getFirst().when).matcher(progress.toString()).find()) {
+                if (!remaining.isEmpty() && progress.toString().contains(remaining.getFirst().when)) {
                     assertDoesNotThrow(remaining.removeFirst().action);
                 }
             });

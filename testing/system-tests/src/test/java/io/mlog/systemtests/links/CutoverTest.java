@@ -154,6 +154,9 @@ class CutoverTest {
         assertFails(cutover("--yes", "--topics", name + ",typo"), "'typo' matches no topic");
         assertFails(cutover("--yes", "--topics", "*"), "not a valid regular expression");
         assertFails(target.mlog("link", "cutover", "unknown", "--yes"), "does not exist");
+        target.createTopic(name + "-taken", 1);
+        source.createTopic(name + "-taken", 1);
+        target.awaitOutput("cannot synchronize " + name + "-taken", "link", "cutover", name, "--dry-run");
         target.mlog("link", "pause", name).ok();
         assertFails(cutover("--yes"), "mlog link resume");
 

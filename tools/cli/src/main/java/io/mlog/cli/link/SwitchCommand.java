@@ -44,7 +44,7 @@ abstract class SwitchCommand implements Callable<Integer> {
     @Parameters(paramLabel = "LINK", description = "Name of the link.")
     private String name = "";
 
-    @Option(names = "--topics", paramLabel = "REGEX", split = ",(?![^{]*})", splitSynopsisLabel = ",",
+    @Option(names = "--topics", paramLabel = "REGEX,...",
             description = "Regular expressions for whole topic names (default: all topics of the link).")
     private List<String> topics = new ArrayList<>();
 
@@ -66,7 +66,7 @@ abstract class SwitchCommand implements Callable<Integer> {
     abstract Request request() throws IOException;
 
     final Request request(Kind kind, boolean abort, boolean noFence) {
-        return new Request(name, kind, abort ? Action.ABORT : Action.PLAN, topics, noFence, OptionalLong.of(timeout.toMillis()));
+        return new Request(name, kind, abort ? Action.ABORT : Action.PLAN, SourceOptions.patterns(topics), noFence, OptionalLong.of(timeout.toMillis()));
     }
 
     @Override
