@@ -1,6 +1,6 @@
 package io.mlog.broker;
 
-import io.mlog.links.Links;
+import io.mlog.links.feature.Links;
 import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;

@@ -1,4 +1,4 @@
-package io.mlog.links;
+package io.mlog.links.feature;
 
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;

@@ -1,4 +1,4 @@
-package io.mlog.links;
+package io.mlog.links.feature;
 
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;

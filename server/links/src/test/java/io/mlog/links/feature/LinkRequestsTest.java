@@ -1,4 +1,4 @@
-package io.mlog.links;
+package io.mlog.links.feature;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;

@@ -1,5 +1,6 @@
-package io.mlog.links;
+package io.mlog.links.feature;
 
+import io.mlog.links.LinkTask;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.model.FindingCause;
