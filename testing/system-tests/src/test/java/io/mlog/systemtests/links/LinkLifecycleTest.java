@@ -64,10 +64,10 @@ final class LinkLifecycleTest {
             source.produce(orders, 5, 11);
             target.assertCopy(source, orders);
             target.assertCopy(source, later);
-            target.awaitOutput("'%s' already exists in this cluster".formatted(taken), "why");
+            target.awaitOutput("'%s' already exists in this cluster".formatted(taken), "why", "cluster");
 
             source.admin().deleteTopics(List.of(later)).all().get();
-            target.awaitOutput("the source has deleted topic '%s'".formatted(later), "why");
+            target.awaitOutput("the source has deleted topic '%s'".formatted(later), "why", "cluster");
             assertThat(target.read(later, IsolationLevel.READ_COMMITTED)).hasSize(3);
 
             assertRejected(target, "delete old --yes", "--delete-topics");

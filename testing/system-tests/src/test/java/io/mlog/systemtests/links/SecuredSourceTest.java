@@ -124,7 +124,7 @@ final class SecuredSourceTest {
         run(target, 0, "link", "resume", "old");
         assertCopies(source, target);
         restart(broker, OLD_KEY);
-        printed.append(target.awaitOutput("no key that decrypts the credentials of link old", "why"));
+        printed.append(target.awaitOutput("no key that decrypts the credentials of link old", "why", "cluster"));
     }
 
     private void assertNothingReveals(BrokerProcess broker, Site target) throws Exception {
