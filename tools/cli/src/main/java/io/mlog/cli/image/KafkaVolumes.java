@@ -75,7 +75,7 @@ final class KafkaVolumes {
         if (Stream.of("meta.properties", "__cluster_metadata-0")
                 .anyMatch(name -> Files.exists(directory.resolve(name)))) {
             throw new ConfigRefusedException(
-                    "%s holds the data of Apache Kafka, which mlog cannot read; nothing was changed. Mount a new, empty volume, and copy the topics with MirrorMaker 2 if you need them (docs/getting-started/moving-from-kafka.md)"
+                    "%s holds the data of Apache Kafka, which mlog cannot read; nothing was changed. Mount a new, empty volume, and copy the topics from a running Kafka with 'mlog link create' if you need them (docs/getting-started/moving-from-kafka.md)"
                             .formatted(directory));
         }
     }
