@@ -303,7 +303,7 @@ public final class Cutover implements Switch {
                         .findFirst().map(name -> "waiting for the leader of " + name);
             });
         } catch (MlogException failure) {
-            job.note("not all partitions accept writes yet (%s): run 'mlog why'".formatted(failure.reason()));
+            job.note("not all partitions accept writes yet (%s): run 'mlog why cluster'".formatted(failure.reason()));
         }
     }
 }

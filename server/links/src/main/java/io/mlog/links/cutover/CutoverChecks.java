@@ -97,7 +97,7 @@ public final class CutoverChecks {
         }
         Set<String> omitted = topicSync.problems(link.name()).keySet();
         if (!omitted.isEmpty()) {
-            warnings.add("the link cannot synchronize %s: run 'mlog why'".formatted(listed(omitted)));
+            warnings.add("the link cannot synchronize %s: run 'mlog why cluster'".formatted(listed(omitted)));
         }
         return Response.plan(
                 "The cutover makes %s writable in this cluster: %s".formatted(Plural.of(topics.size(), "topic"), listed(names(topics))),

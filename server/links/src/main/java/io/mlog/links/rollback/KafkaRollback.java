@@ -128,7 +128,7 @@ final class KafkaRollback implements Rollback.Steps {
     @Override
     public List<String> blockSource(SwitchJob job) {
         job.retry(() -> fence.apply(topics.link(), topics.names()));
-        job.note("fenced the source; records that were already returned stay there, and 'mlog why' reports them as writes after the cutover");
+        job.note("fenced the source; records that were already returned stay there, and 'mlog why cluster' reports them as writes after the cutover");
         return List.of();
     }
 

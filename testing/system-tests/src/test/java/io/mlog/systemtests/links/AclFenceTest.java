@@ -99,11 +99,12 @@ class AclFenceTest {
                 assertThat(read).hasSize(10);
             }
             target.assertCopy(source, "guarded");
-            assertThat(acls(target)).contains(denial("guarded-frozen")).doesNotContain(denial("guarded"));
+            assertThat(target.mlog("acl", "list").ok().out().lines().filter(line -> line.contains("User:*")))
+                    .singleElement().asString().contains("guarded-frozen");
 
             // The plaintext listener's clients are super users.
             write(source, "guarded");
-            target.awaitOutput("guarded-0 offsets 5 to 5", "why");
+            target.awaitOutput("guarded-0 offsets 5 to 5", "why", "cluster");
         }
     }
 

@@ -139,12 +139,12 @@ class CutoverFaultsTest {
             interruptCutoverAt("fenced 2 topics");
             killAndRestart(Victim.CONTROLLER);
         }
-        target.awaitOutput("the cutover of " + name + " was interrupted", "why");
+        target.awaitOutput("the cutover of " + name + " was interrupted", "why", "cluster");
         assertThat(sizeLimit(source, name).value()).isEqualTo("78");
 
         target.mlog("link", "cutover", name, "--abort", "--yes").ok();
         assertThat(sizeLimit(source, name).isDefault()).isTrue();
-        assertThat(target.mlog("why").out()).doesNotContain("was interrupted");
+        assertThat(target.mlog("why", "cluster").out()).doesNotContain("was interrupted");
     }
 
     @Test

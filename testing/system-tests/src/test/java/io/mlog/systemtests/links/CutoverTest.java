@@ -79,7 +79,7 @@ class CutoverTest {
 
             assertThatThrownBy(() -> write(kafka.address(), Map.of(), name, 11)).hasCauseInstanceOf(RecordTooLargeException.class);
             write(kafka.address(), Map.of(), name, 10);
-            target.awaitOutput(name + "-0 offsets 12 to 12", "why");
+            target.awaitOutput(name + "-0 offsets 12 to 12", "why", "cluster");
         }
     }
 
