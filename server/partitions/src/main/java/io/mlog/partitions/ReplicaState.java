@@ -57,7 +57,7 @@ final class ReplicaState {
     private volatile @Nullable Stopped stopped;
     private volatile Verdict disk = Verdict.SOUND;
     private volatile PartitionSettings settings;
-    private volatile LinkView link = LinkView.WRITABLE;
+    private volatile LinkView link = LinkView.Writable.UNLINKED;
     private volatile boolean countedOn;
     private volatile long readableEnd;
     private volatile long stableEnd;

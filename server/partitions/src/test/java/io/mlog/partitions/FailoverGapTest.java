@@ -79,7 +79,7 @@ final class FailoverGapTest extends LinkedReplicas {
     void aProducerWhoseBatchesWereNotCopiedContinues() {
         elect(leader, promoting);
         replicate(leader);
-        elect(second, LinkView.WRITABLE);
+        elect(second, LinkView.Writable.UNLINKED);
         second.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 40, "later"));
         assertThat(second.answer().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         second.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 40, "later"));

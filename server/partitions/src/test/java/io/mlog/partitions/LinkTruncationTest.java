@@ -30,7 +30,7 @@ final class LinkTruncationTest extends LinkedReplicas {
         producer.write(source, "undecided");
         copy();
         replicas.forEach(each -> each.partition.log().roll());
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         producer.commit(leader);
         produce(leader, "tail");
         replicate(leader);

@@ -65,7 +65,7 @@ final class LinkedLogTest extends LinkedReplicas {
         produce(source, "a");
         elect(leader, FOLLOWING, List.of(1));
         assertThat(linked.append(position(leader), batches(source, 0))).isFalse();
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         assertThat(linked.append(position(leader), batches(source, 0))).isFalse();
         assertThat(leader.logEnd()).isZero();
     }
@@ -129,14 +129,14 @@ final class LinkedLogTest extends LinkedReplicas {
         time.pass(2000);
 
         assertThat(leader.partition.maintenance().clean()).isZero();
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         assertThat(leader.partition.maintenance().clean()).isOne();
     }
 
     @Test
     void aConsumerAheadOfTheLinkIsNotToldToResetItsOffset() {
         assertThat(leader.consume(7, false).error()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         assertThat(leader.consume(7, false).error()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 
@@ -146,7 +146,7 @@ final class LinkedLogTest extends LinkedReplicas {
         copy();
 
         assertThat(leader.partition.status().stability().orElseThrow().open()).isEmpty();
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         assertThat(leader.partition.status().stability().orElseThrow().open()).hasSize(1);
     }
 
@@ -154,7 +154,7 @@ final class LinkedLogTest extends LinkedReplicas {
     void theSourcesProducersCountAsReplayedSoThatTheBudgetCanShedThem() {
         List<Boolean> live = new ArrayList<>();
         leader.partition.maintenance().evictProducers(states -> live.add(states.isInSync()));
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         leader.partition.maintenance().evictProducers(states -> live.add(states.isInSync()));
 
         assertThat(live).containsExactly(false, true);
@@ -191,7 +191,7 @@ final class LinkedLogTest extends LinkedReplicas {
         assertThat(leader.log()).containsExactly("1=");
         assertThat(leader.partition.maintenance().wantsCompaction()).isFalse();
 
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         time.pass(86_400_000);
         assertThat(leader.partition.maintenance().wantsCompaction()).isTrue();
         leader.compact();
@@ -208,7 +208,7 @@ final class LinkedLogTest extends LinkedReplicas {
     void aBatchThatTheSourceHadWrittenIsADuplicateAfterTheCutover() {
         source.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "a"));
         copy();
-        elect(second, LinkView.WRITABLE);
+        elect(second, LinkView.Writable.UNLINKED);
         second.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "a"));
 
         assertThat(second.answer().error()).isEqualTo(ErrorCode.NONE);

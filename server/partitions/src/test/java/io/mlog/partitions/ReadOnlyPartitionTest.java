@@ -72,7 +72,7 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
     void aLaterBatchDoesNotOvertakeOneThatWasRejectedBeforeThePromotion() {
         elect(leader, FOLLOWING);
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "first"));
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 1, "second"));
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "first"));
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 1, "second"));
@@ -85,7 +85,7 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
         Transactor producer = new Transactor(8, TransactionVersion.V1);
         elect(leader, FOLLOWING);
         producer.send(leader, "first");
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         producer.send(leader, "second");
         leader.questions.removeFirst().complete(null);
         assertThat(leader.log()).isEmpty();
@@ -99,7 +99,7 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
     @ParameterizedTest
     @EnumSource(TransactionVersion.class)
     void aFenceLetsAnOpenTransactionFinishButNoneBegin(TransactionVersion version) {
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         Transactor producer = new Transactor(8, version).write(leader, "before");
         elect(leader, FENCED);
         producer.write(leader, "after").commit(leader);
@@ -112,7 +112,7 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
 
     @Test
     void aRepeatedMarkerWaitsForTheCommitOfTheFirst() {
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         Transactor producer = new Transactor(8, TransactionVersion.V1).write(leader, "a");
         elect(leader, FENCED);
         producer.abort(leader);
@@ -125,7 +125,7 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
 
     @Test
     void aFenceConfirmsTheRetryOfAWrittenBatch() {
-        elect(leader, LinkView.WRITABLE);
+        elect(leader, LinkView.Writable.UNLINKED);
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "a"));
         elect(leader, FENCED);
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "a"));

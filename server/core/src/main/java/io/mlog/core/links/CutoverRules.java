@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
@@ -104,9 +104,9 @@ public final class CutoverRules {
      * The other topics that must move with {@code moving}, because a transaction cannot span two
      * clusters. Each set has the topics of one transactional producer.
      */
-    public static SortedSet<String> sharingTransactions(
+    public static NavigableSet<String> sharingTransactions(
             Collection<String> moving, Collection<Set<String>> producers) {
-        SortedSet<String> together = new TreeSet<>(moving);
+        NavigableSet<String> together = new TreeSet<>(moving);
         for (boolean grew = true; grew; ) {
             grew = false;
             for (Set<String> topics : producers) {

@@ -5,10 +5,10 @@ package io.mlog.core.replication;
  * the leader epoch.
  */
 public sealed interface LinkView {
-    LinkView WRITABLE = new Writable(Long.MAX_VALUE);
-
     /** The topic is not linked, or is promoted. */
-    record Writable(long rollbackOffset) implements LinkView {}
+    record Writable(long rollbackOffset) implements LinkView {
+        public static final Writable UNLINKED = new Writable(Long.MAX_VALUE);
+    }
 
     /** The leader appends only the batches of the link's source. */
     record Following(String link) implements LinkView {}

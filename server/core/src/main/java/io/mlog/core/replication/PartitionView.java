@@ -50,7 +50,7 @@ public record PartitionView(
             List<Integer> eligible,
             int minIsr,
             Map<Integer, Long> liveBoots) {
-        this(leader, leaderEpoch, partitionEpoch, replicas, isr, eligible, minIsr, liveBoots, LinkView.WRITABLE);
+        this(leader, leaderEpoch, partitionEpoch, replicas, isr, eligible, minIsr, liveBoots, LinkView.Writable.UNLINKED);
     }
 
     /** A partition without eligible replicas outside its ISR. */

@@ -107,7 +107,7 @@ final class KafkaFence implements Fencing {
     private static Set<AclBinding> acls(Source source) {
         try {
             var filter = new AclBindingFilter(ALL_TOPICS, AccessControlEntryFilter.ANY);
-            return new HashSet<>(source.await(source.admin().describeAcls(filter).values(), "list the ACLs"));
+            return Set.copyOf(source.await(source.admin().describeAcls(filter).values(), "list the ACLs"));
         } catch (MlogException failure) {
             if (Stream.of(failure.getSuppressed()).anyMatch(SecurityDisabledException.class::isInstance)) {
                 return Set.of();

@@ -164,7 +164,7 @@ public record LinkDefinitions(FeatureContext context, Sources sources, TopicSync
         }
         report.requireNoProblem("link %s was not changed".formatted(link.name()));
         report.warnings().forEach(warning -> changes.add("warning: " + warning));
-        return changes;
+        return List.copyOf(changes);
     }
 
     private List<String> deselected(Link link) {

@@ -1,5 +1,6 @@
 package io.mlog.links.verify;
 
+import java.util.NavigableSet;
 import io.mlog.core.links.SourceTopic;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
@@ -62,14 +63,14 @@ final class TopicsStep {
     }
 
     /** The topics that the link has, or should have. */
-    TreeSet<String> topics(Predicate<String> selected) {
+    NavigableSet<String> topics(Predicate<String> selected) {
         Stream<String> linked = image.links().topicsOf(link.name()).stream().flatMap(topic -> image.topic(topic.id()).stream()).map(TopicImage::name);
         Stream<String> expected = source.topics().stream().filter(new TopicFilter(link.include(), link.exclude()))
                 .filter(name -> !SourceTopic.isInternal(name) && !image.links().deletedTopics().containsKey(source.topicId(name)));
         return Stream.concat(linked, expected).filter(selected).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    VerifyLink.Response run(TreeSet<String> topics) {
+    VerifyLink.Response run(NavigableSet<String> topics) {
         do {
             String topic = topics.ceiling(cursor.name);
             if (topic == null) {

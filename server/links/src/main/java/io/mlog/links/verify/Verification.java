@@ -11,7 +11,7 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.BrokerService;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.NavigableSet;
 
 /** Serves the steps of {@code mlog link verify}: first the records, and then the groups. Blocks. */
 public record Verification(FeatureContext context, BrokerService broker, Sources sources, GroupSync groups) {
@@ -25,7 +25,7 @@ public record Verification(FeatureContext context, BrokerService broker, Sources
             return new VerifyLink.Response(0, 0, 0, compared.groups(), compared.differences(), compared.notes(), compared.next().map(_ -> cursor.toString()));
         }
         TopicsStep step = new TopicsStep(context, broker, link, new SourceBrokers(sources.of(link)), cursor);
-        TreeSet<String> topics = step.topics(selected);
+        NavigableSet<String> topics = step.topics(selected);
         if (topics.isEmpty()) {
             throw new MlogException(ErrorCode.INVALID_REQUEST, "link %1$s has no topic%2$s: mlog link describe %1$s lists its topics"
                     .formatted(link.name(), request.topics().isEmpty() ? "" : " that matches " + String.join(" or ", request.topics())));
