@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.protocol.CreateLink;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,7 +32,7 @@ class PackedLinkTest {
     }
 
     @Test
-    void severalBrokersWithoutAClusterKeyStoreNoCredentials() {
+    void severalBrokersWithoutAClusterKeyStoreNoCredentials() throws IOException {
         try (MlogBroker source = MlogBroker.with().tls().user("link", "secret").start();
                 MlogCluster target = MlogBroker.with().startCluster(2);
                 AdminClient admin = connect(target.bootstrapServers())) {
@@ -43,10 +46,10 @@ class PackedLinkTest {
         return AdminClient.connect(ConnectionConfig.builder().addresses(addresses).build());
     }
 
-    private static CreateLink.Request request(MlogBroker source, boolean dryRun) {
-        String trusted = "ssl.truststore.certificates";
+    private static CreateLink.Request request(MlogBroker source, boolean dryRun) throws IOException {
+        Path ca = Path.of(String.valueOf(source.clientSettings().get("ssl.truststore.location")));
         Map<String, String> properties = Map.of("security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-256",
-                "sasl.username", "link", "sasl.password", "secret", trusted, String.valueOf(source.clientSettings().get(trusted)));
+                "sasl.username", "link", "sasl.password", "secret", "ssl.truststore.certificates", Files.readString(ca));
         return new CreateLink.Request("old", List.of(source.bootstrapServers()), properties, List.of(), List.of(), 0, false, dryRun);
     }
 }
