@@ -1,14 +1,13 @@
 package io.mlog.links.copy;
 
 import io.mlog.core.links.Bandwidth;
-import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.LinkStep;
-import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinkedTopic.StopCause;
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.features.FeatureContext;
+import io.mlog.links.LinkSteps;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
 import io.mlog.model.ErrorCode;
@@ -22,9 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
@@ -48,7 +46,6 @@ final class LinkCopy {
     private static final Retry EARLY_REFRESH = new Retry(50, 1_000);
     private static final int MAX_FETCHERS = 256;
     private static final int STEPS_PER_COMMAND = 100;
-    private static final long SUBMIT_TIMEOUT_MS = 10_000;
     private static final long JOIN_MS = 1_000;
 
     private final FeatureContext context;
@@ -192,19 +189,14 @@ final class LinkCopy {
         try {
             for (int from = 0; from < steps.size() && !closed; from += STEPS_PER_COMMAND) {
                 List<LinkStep> part = steps.subList(from, Math.min(steps.size(), from + STEPS_PER_COMMAND));
-                CommandResult result = context.log().submit(new MetadataCommand.ChangeLink(part)).get(SUBMIT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-                if (result instanceof CommandResult.Refused refused) {
-                    throw refused.toException();
-                }
+                LinkSteps.commit(context.log(), part);
                 part.stream()
                         .flatMap(step -> step instanceof LinkStep.Stop stop ? Stream.of(stop.stop().message()) : Stream.empty())
                         .distinct()
                         .forEach(message -> LOG.warn("link {} stops copying: {}", name(), message));
             }
-        } catch (ExecutionException | TimeoutException | MlogException e) {
+        } catch (MlogException | CompletionException e) {
             LOG.warn("link {} retries a change of the metadata: {}", name(), e.toString());
-        } catch (InterruptedException e) {
-            closed = true;
         }
     }
 
