@@ -48,6 +48,7 @@ final class GroupOffsets {
     private final Coordinators cluster;
     private final Predicate<String> topics;
     private final TreeMap<String, Group> groups = new TreeMap<>();
+    private final Map<String, TopicPartition> unstarted = new TreeMap<>();
 
     /** The protocol type is empty until the first member joins. */
     record Group(String name, int coordinator, String protocolType, boolean hasMembers) {
@@ -142,10 +143,17 @@ final class GroupOffsets {
                 check(cluster, group.name(), each.errorCode());
                 if (each.startOffset() >= 0) {
                     offsets.put(new TopicPartition(topic.topicName(), each.partitionIndex()), new Offset(each.startOffset(), -1, ""));
+                } else {
+                    unstarted.putIfAbsent(group.name(), new TopicPartition(topic.topicName(), each.partitionIndex()));
                 }
             }
         }
         return offsets;
+    }
+
+    /** For the share groups that were read, a partition that has no start offset. */
+    Map<String, TopicPartition> unstarted() {
+        return unstarted;
     }
 
     /** Throws if this cluster has a group of that name whose offsets are of the other kind. */

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * One pass over the groups of a link, a few groups at a time. The failure of one group does not
@@ -141,6 +142,13 @@ final class GroupRound {
                 source.write(group, returned);
             });
         });
+    }
+
+    /** Kafka stores a share partition's start offset only with the first acknowledgement. */
+    Stream<String> unstartedShareGroups() {
+        return source.unstarted().entrySet().stream().filter(each -> !hasMoved(each.getKey()))
+                .map(each -> "Share group '%s' has no start offset in %s on the source. In such partitions it skips the existing records here, unless you set its share.auto.offset.reset=earliest before its consumers move."
+                        .formatted(each.getKey(), each.getValue()));
     }
 
     /** One for each group that failed. */

@@ -87,7 +87,7 @@ public final class GroupSync implements LinkTask {
     /**
      * Copies every offset in these topics, whose records must be complete here.
      *
-     * @return sentences about the groups that keep their local offsets
+     * @return sentences about the groups that do not continue at the source's offsets
      */
     public List<String> copyFinal(Link link, Collection<String> topics) {
         Set<String> selected = Set.copyOf(topics);
@@ -101,6 +101,7 @@ public final class GroupSync implements LinkTask {
                 }
             });
             requireComplete(round.failures());
+            round.unstartedShareGroups().limit(MAX_NOTES).forEach(notes::add);
             return notes;
         });
     }
@@ -141,6 +142,7 @@ public final class GroupSync implements LinkTask {
             });
             requireComplete(round.failures().stream().filter(e -> e.code().retriable()).toList());
             round.failures().forEach(e -> differences.add("Offsets cannot be compared, because %s.".formatted(e.reason())));
+            round.unstartedShareGroups().forEach(notes::add);
             return new Comparison(compared.size(), differences, notes, next);
         });
     }
