@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.producer.Arrival;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.GapBatch;
 import io.mlog.records.MarkerBatch;
 import io.mlog.storage.log.ProducerState;
 import java.nio.ByteBuffer;
@@ -78,14 +79,19 @@ public final class ReplayedProducers implements ProducerState {
             boolean old =
                     BatchHeader.maxTimestamp(header, at) < nowMs - ProducerStates.RETRY_WINDOW_MS;
             add(states, header, at, nowMs, old ? Arrival.REPLAYED_OLD : Arrival.REPLAYED);
+        } else if (GapBatch.is(header, at)
+                && BatchHeader.lastOffsetDelta(header, at) + 1L >= ProducerStates.DISTANT_OFFSETS) {
+            // A failover aborts only the transactions that the leader knows. After a restart, the
+            // leader does not know those whose batches are all below the log start offset.
+            states.endOpenTransactions(BatchHeader.baseOffset(header, at));
         }
     }
 
     @Override
     public void copied(ByteBuffer batches, int at) {
-        if (!states.isInSync()) {
+        if (!states.isInSync() || BatchHeader.producerId(batches, at) == BatchHeader.NO_PRODUCER_ID) {
             replay(batches, at);
-        } else if (BatchHeader.producerId(batches, at) != BatchHeader.NO_PRODUCER_ID) {
+        } else {
             add(states, batches, at, clock.millis(), Arrival.LIVE);
         }
     }

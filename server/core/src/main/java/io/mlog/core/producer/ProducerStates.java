@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -340,6 +341,17 @@ public final class ProducerStates {
     /** No batch below this offset is transactional; {@link Long#MAX_VALUE} when none is. */
     public long firstTransactionalOffset() {
         return unstable == null ? Long.MAX_VALUE : unstable.begin();
+    }
+
+    /** Ends the open transactions without markers, as soon as {@code offset} is committed. */
+    public void endOpenTransactions(long offset) {
+        for (SavedProducer open : inTransaction(Integer.MAX_VALUE)) {
+            ProducerEntry entry = Objects.requireNonNull(producers.find(open.producerId()));
+            unstableFrom(offset).ended(entry.openOffset, offset);
+            entry.openOffset = ProducerEntry.NONE;
+            producers.put(entry);
+        }
+        report();
     }
 
     /** Forgets the open transactions: their batches have left the log, and maybe their markers. */
