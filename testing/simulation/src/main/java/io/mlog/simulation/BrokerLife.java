@@ -35,12 +35,12 @@ import io.mlog.partitions.LocalRecords;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.ProducerBudget;
-import io.mlog.partitions.RemoteTier;
 import io.mlog.partitions.ReplicaSessions;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.storage.DataDirectory;
+import io.mlog.tiering.Tiering;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -71,6 +71,7 @@ final class BrokerLife {
     private final HostedPartitions hosted = new HostedPartitions();
     private final SimulatedQuorumMember seat;
     private final Optional<BrokerTier> tier;
+    private final Tiering remote;
     private final ReplicaFetchers fetchers;
     private final ReplicaSessions sessions;
     private final FencingRecordService records;
@@ -115,6 +116,7 @@ final class BrokerLife {
                 settings.tiers()
                         .map(_ ->
                                 new BrokerTier(machine, seat, hosted, machines, random.nextLong()));
+        this.remote = tier.isPresent() ? tier.get().remote() : BrokerTier.withoutStore(seat);
         Consumer<Throwable> fatal = this::isBug;
         this.fetchers =
                 new ReplicaFetchers(
@@ -171,7 +173,7 @@ final class BrokerLife {
                         },
                         fetchers,
                         new CoordinatorQuestions(coordination, coordinator),
-                        tier.map(BrokerTier::remote).orElse(RemoteTier.NONE));
+                        remote);
         this.records =
                 new FencingRecordService(
                         new LocalRecords(
@@ -232,7 +234,7 @@ final class BrokerLife {
 
     /** Fetchers learn a leader's address before a partition is told to follow it. */
     private void published(MetadataImage image) {
-        tier.ifPresent(each -> each.published(image));
+        remote.published(image);
         fetchers.published(image);
         reconciler.published(image);
         controller.published(image);

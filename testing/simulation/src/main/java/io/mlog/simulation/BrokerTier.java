@@ -1,14 +1,13 @@
 package io.mlog.simulation;
 
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
-import io.mlog.partitions.RemoteTier;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionStatus;
 import io.mlog.tiering.Tiering;
 import io.mlog.tiering.TieringContext;
+import io.mlog.tiering.TieringSettings;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
 import java.nio.ByteBuffer;
@@ -69,12 +68,15 @@ final class BrokerTier {
         return task -> lifetime.afterMicros(machines.store().delayMicros(), event, task);
     }
 
-    RemoteTier remote() {
+    Tiering remote() {
         return tiering;
     }
 
-    void published(MetadataImage image) {
-        tiering.published(image);
+    /** A broker without a remote store uses its tier only to record the gap of a failover. */
+    static Tiering withoutStore(SimulatedQuorumMember seat) {
+        return new Tiering(new TieringSettings(false, 0, 0, 0, 0, "_schemas"), seat, seat.lifetime(), () -> {
+            throw new Violation("tiered storage starts on a broker without a remote store");
+        });
     }
 
     void beginRetention() {

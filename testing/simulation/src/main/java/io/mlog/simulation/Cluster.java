@@ -1,6 +1,7 @@
 package io.mlog.simulation;
 
 import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicConfigs;
@@ -60,6 +61,26 @@ final class Cluster {
 
     /** Founds the cluster, brings all brokers into service and creates the topics. */
     Cluster start() {
+        startBrokers();
+        Settings settings = machines.settings();
+
+        if (settings.hasTransactions()) {
+            create(STATE_TOPIC_ID, settings.clientPartitions(), settings.partitions());
+        }
+        create(Settings.TOPIC_ID, 0, settings.clientPartitions());
+        until("all replicas are open", this::allOpen);
+        return this;
+    }
+
+    /** The same with a topic that follows the source of a link. */
+    void startLinked() {
+        startBrokers();
+        LinkStep topic = new LinkStep.AddTopic(SimulatedLink.LINK.name(), Settings.TOPIC, Settings.TOPIC_ID, machines.settings().partitions(), configs(Settings.TOPIC_ID), 0);
+        decide(new MetadataCommand.ChangeLink(List.of(new LinkStep.Create(SimulatedLink.LINK), topic)));
+        until("all replicas are open", this::allOpen);
+    }
+
+    private void startBrokers() {
         decide(new MetadataCommand.CreateCluster(ID));
         for (SimulatedBroker each : machines.all()) {
             // Brokers get their ids in the order of registration, so here in the order of their
@@ -77,14 +98,6 @@ final class Cluster {
         }
         machines.all().forEach(SimulatedBroker::start);
         until("all brokers serve", this::allServe);
-        Settings settings = machines.settings();
-
-        if (settings.hasTransactions()) {
-            create(STATE_TOPIC_ID, settings.clientPartitions(), settings.partitions());
-        }
-        create(Settings.TOPIC_ID, 0, settings.clientPartitions());
-        until("all replicas are open", this::allOpen);
-        return this;
     }
 
     private void create(TopicId id, int from, int to) {

@@ -106,6 +106,11 @@ final class CommittedRecords {
         forgetDeletions();
     }
 
+    /** A link has committed the offsets up to {@code endOffset}; see {@link CopiedRecords}. */
+    void copied(long endOffset, int leaderEpoch) {
+        committed.add(new Batch(end(), endOffset, leaderEpoch, 0, 0, BatchHeader.NO_PRODUCER_ID, -1, -1));
+    }
+
     Batch batch(int index) {
         return committed.get(index);
     }

@@ -70,7 +70,10 @@ final class Counts {
         STARTS_AT_REMOTE_END,
         DISKS_REPLACED,
         LOSSES_OF_ALL_DISKS,
-        TIERED_TOPICS_DELETED
+        TIERED_TOPICS_DELETED,
+        HOLES_COPIED,
+        CUTOVERS,
+        FAILOVERS
     }
 
     private final Map<Kind, Long> numbers = new EnumMap<>(Kind.class);

@@ -16,7 +16,7 @@ final class Faults {
     private final int gapMicros;
     private boolean over;
 
-    Faults(Machines machines, Invariants invariants, Counts counts, RandomGenerator random) {
+    Faults(Machines machines, Invariants invariants, Counts counts, RandomGenerator random, boolean longOperations) {
         this.machines = machines;
         this.counts = counts;
         this.random = random;
@@ -25,7 +25,7 @@ final class Faults {
         this.gapMicros =
                 40_000
                         + random.nextInt(
-                                machines.settings().hasLongOperations() ? 1_200_000 : 300_000);
+                                longOperations ? 1_200_000 : 300_000);
     }
 
     /**

@@ -34,7 +34,7 @@ import java.util.Set;
  *       after restarts, elections and changes of the set.
  * </ol>
  *
- * <p>{@link TierInvariants} adds those of tiered storage.
+ * <p>{@link TierInvariants} adds those of tiered storage, and {@link SimulatedLink} those of links.
  */
 final class Invariants {
     private final Machines machines;
@@ -73,6 +73,11 @@ final class Invariants {
     /** Only for a cluster with a remote store. */
     TierInvariants tier() {
         return tier.orElseThrow();
+    }
+
+    /** Compares the replicas of a partition with the source of a link. */
+    void link(CopiedRecords copied) {
+        watches.get(copied.partition()).forEach(watch -> watch.link(copied));
     }
 
     Intents intents() {

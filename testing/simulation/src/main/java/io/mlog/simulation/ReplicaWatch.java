@@ -15,6 +15,7 @@ final class ReplicaWatch {
     private final int index;
     private final CommittedRecords records;
     private final Counts counts;
+    private @Nullable CopiedRecords copied;
     private @Nullable Partition watched;
     private String who = "";
     private long highWatermark;
@@ -28,6 +29,10 @@ final class ReplicaWatch {
         this.index = index;
         this.records = records;
         this.counts = counts;
+    }
+
+    void link(CopiedRecords linked) {
+        copied = linked;
     }
 
     /**
@@ -82,7 +87,7 @@ final class ReplicaWatch {
     void checkStable() {
         BrokerLife life = broker.life();
         Partition present = life == null ? null : life.partition(index);
-        if (present == null) {
+        if (present == null || copied != null) {
             return;
         }
         long stable = present.lastStableOffset();
@@ -142,6 +147,10 @@ final class ReplicaWatch {
     }
 
     private void verify(PartitionLog log, long from, long to, boolean leads) {
+        if (copied != null) {
+            copied.verify(who, log, from, to, leads);
+            return;
+        }
         if (from <= log.logStartOffset()) {
             verified = records.countBelow(log.logStartOffset());
         }

@@ -12,11 +12,12 @@ import java.util.random.RandomGenerator;
  * events; then all faults are repaired, and the cluster must settle without lost records. The same
  * seed gives the same run. Negative seeds have transactions. Seeds at least {@link
  * #FIRST_BALANCING_SEED} away from 0 have more brokers than replicas, and the balancer. Adding
- * {@link #FIRST_TIERING_SEED} to that distance adds a remote store.
+ * {@link #FIRST_TIERING_SEED} to that distance adds a remote store. Seeds from {@link #FIRST_LINK_SEED} on have a cluster link, and none of these features.
  */
 public final class Simulation {
     static final long FIRST_BALANCING_SEED = 1L << 50;
     static final long FIRST_TIERING_SEED = 1L << 52;
+    static final long FIRST_LINK_SEED = 1L << 54;
 
     private static final long SETTLE_MS = 60_000;
     private static final int PRODUCERS = 2;
@@ -64,9 +65,10 @@ public final class Simulation {
     private Simulation(long seed, int leastEvents, boolean keepsTrace) {
         SplittableRandom random = new SplittableRandom(seed);
         this.seed = seed;
-        boolean tiers = Math.abs(seed) >= FIRST_TIERING_SEED;
-        boolean balances = Math.abs(seed) % FIRST_TIERING_SEED >= FIRST_BALANCING_SEED;
-        this.leastEvents = seed < 0 || balances || tiers ? LONGER * leastEvents : leastEvents;
+        boolean links = seed >= FIRST_LINK_SEED;
+        boolean tiers = !links && Math.abs(seed) >= FIRST_TIERING_SEED;
+        boolean balances = !links && Math.abs(seed) % FIRST_TIERING_SEED >= FIRST_BALANCING_SEED;
+        this.leastEvents = seed < 0 || balances || tiers || links ? LONGER * leastEvents : leastEvents;
         this.trace = new Trace(keepsTrace);
         Settings chosen = Settings.chosenBy(random);
         if (balances) {
@@ -82,7 +84,7 @@ public final class Simulation {
         this.cluster = new Cluster(settings, random, trace);
         this.faults =
                 new Faults(
-                        cluster.machines(), cluster.invariants(), cluster.counts(), random.split());
+                        cluster.machines(), cluster.invariants(), cluster.counts(), random.split(), links || settings.hasLongOperations());
         this.balancing =
                 balances
                         ? Optional.of(
@@ -134,6 +136,10 @@ public final class Simulation {
 
     private void runAll() {
         trace.note(() -> "seed " + seed + ": " + settings);
+        if (seed >= FIRST_LINK_SEED) {
+            runLinked();
+            return;
+        }
         cluster.start();
         if (settings.hasTransactions()) {
             beginTransactions();
@@ -167,6 +173,26 @@ public final class Simulation {
         if (settings.isTiered()) {
             checkTier();
         }
+    }
+
+    /** The producers start early, and retry until the topic is promoted. */
+    private void runLinked() {
+        SimulatedLink link = new SimulatedLink(cluster, cluster.clients().random());
+        link.begin();
+        for (int partition = 0; partition < settings.partitions(); partition++) {
+            producers.add(new VirtualProducer(cluster.clients(), partition, partition));
+            producers.getLast().begin();
+        }
+        faults.begin();
+        for (int event = 0; event < leastEvents; event++) {
+            cluster.step();
+            faults.betweenSteps();
+        }
+        faults.end();
+        cluster.until("the topic is promoted", SETTLE_MS, link::isPromoted);
+        cluster.until("heals", SETTLE_MS, this::isHealed);
+        cluster.invariants().checkAtRest();
+        link.checkAtRest();
     }
 
     private void checkTier() {

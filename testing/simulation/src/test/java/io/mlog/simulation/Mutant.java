@@ -288,10 +288,13 @@ record Mutant(
 
     /** All that must be caught. */
     static final List<Mutant> ALL =
-            Stream.concat(WITHOUT_TIERING.stream(), TierMutants.all().stream()).toList();
+            Stream.of(WITHOUT_TIERING, TierMutants.all(), LinkMutants.all()).flatMap(List::stream).toList();
 
     /** The seed of its random run with that number. */
     long seed(long run) {
+        if (LinkScenarios.all().containsKey(story)) {
+            return Simulation.FIRST_LINK_SEED + run;
+        }
         long distance =
                 TierScenarios.all().containsKey(story) ? Simulation.FIRST_TIERING_SEED + run : run;
         boolean transactions =

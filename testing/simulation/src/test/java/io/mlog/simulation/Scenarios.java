@@ -25,6 +25,7 @@ public final class Scenarios {
         Map<String, Runnable> all = new TreeMap<>(TransactionScenarios.all());
         all.putAll(JournalScenarios.all());
         all.putAll(TierScenarios.all());
+        all.putAll(LinkScenarios.all());
         all.put("nothing is committed before the leader's disk has it", Scenarios::leadersDisk);
         all.put("a new leader's tail counts when its disk has it", Scenarios::newLeadersDisk);
         all.put("a follower asks on when its disk has what it got", Scenarios::followersDisk);

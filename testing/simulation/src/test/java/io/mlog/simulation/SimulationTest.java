@@ -29,8 +29,8 @@ final class SimulationTest {
     private static final long TIERED = Simulation.FIRST_TIERING_SEED;
 
     /**
-     * For so many fresh seeds there is a further one with transactions, one with the balancer, and
-     * three with a remote store.
+     * For so many fresh seeds there is a further one with transactions, one with the balancer,
+     * three with a remote store, and four with a link.
      */
     private static final int PER_TRANSACTIONAL = 62;
 
@@ -53,11 +53,12 @@ final class SimulationTest {
             simulate(runs, tiering, 2 * further);
             simulate(runs, -tiering, further);
             simulate(runs, Simulation.FIRST_BALANCING_SEED + tiering, further / 4);
+            simulate(runs, Simulation.FIRST_LINK_SEED + first, 4 * further);
         }
 
         Counts counts = runs.counts();
         System.out.println(counts);
-        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 5 * further + 2 * (further / 4));
+        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 9 * further + 2 * (further / 4));
         assertThat(counts.of(Counts.Kind.EVENTS)).isGreaterThan(SEEDS * EVENTS);
         if (further >= 80) {
             assertThat(counts.zeros()).as("kinds of events that never happened").isEmpty();
@@ -106,7 +107,7 @@ final class SimulationTest {
 
     @Test
     void theSameSeedIsTheSameRun() {
-        for (long seed : new long[] {-2, -1, 0, 1, 2, 3, Simulation.FIRST_BALANCING_SEED, TIERED}) {
+        for (long seed : new long[] {-2, -1, 0, 1, 2, 3, Simulation.FIRST_BALANCING_SEED, TIERED, Simulation.FIRST_LINK_SEED}) {
             Simulation.Outcome one = Simulation.run(seed, EVENTS, true, new Counts());
             Simulation.Outcome other = Simulation.run(seed, EVENTS, true, new Counts());
 
