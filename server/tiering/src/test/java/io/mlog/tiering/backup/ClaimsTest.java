@@ -8,6 +8,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ImageReplay;
+import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
@@ -213,6 +214,20 @@ class ClaimsTest {
 
         assertThat(drill.restorer.plan(order("strict", false)).warnings())
                 .anyMatch(each -> each.endsWith("mlog config --set min-insync-replicas=3"));
+    }
+
+    @Test
+    void thePlanSaysThatALinkIsNotRestored() throws IOException {
+        Link link = new Link("old", "kafka", false, List.of(), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false);
+        MetadataImage linked = ImageReplay.replay(MetadataImage.EMPTY.stepped(1), List.of(
+                new MetadataRecord.ClusterCreated("linked", MetadataLevel.NEWEST),
+                new MetadataRecord.LinkChanged(link),
+                new MetadataRecord.FenceChanged(new TopicId(1, 1), "next")));
+        new Backup("linked", 1, 1).write(bucket.store, BackupContents.of(linked, BackupCipher.NONE));
+
+        assertThat(drill.restorer.plan(order("linked", false)).warnings())
+                .anyMatch(each -> each.startsWith("link 'old' is not restored"))
+                .anyMatch(each -> each.contains("cut over to cluster next"));
     }
 
     @Test
