@@ -357,10 +357,20 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Renames a log's directory out of the way, durably, and deletes it as readers let it go. */
     public void deleteLog(PartitionLog log) throws IOException {
+        deleteLog(log, () -> directories.markDeleted(log.directory()));
+    }
+
+    /** The same, but keeps the records that truncations have saved, which no new replica gets. */
+    public void deleteReassignedLog(PartitionLog log) throws IOException {
+        deleteLog(log, () -> directories.markReassigned(log.directory()));
+    }
+
+    private void deleteLog(PartitionLog log, DescriptorWait.Call<Path, IOException> rename)
+            throws IOException {
         checkpoints.remove(log);
         changes.reporter(log.topicPartition()).run();
         log.retire();
-        Path renamed = DescriptorWait.call(() -> directories.markDeleted(log.directory()));
+        Path renamed = DescriptorWait.call(rename);
         log.deleted();
         synchronized (deleted) {
             deleted.add(new DeletedLog(log, renamed));
@@ -375,7 +385,7 @@ public final class DataDirectory implements AutoCloseable {
             deleted.removeIf(log -> log.log().allClosed() && closed.add(log));
         }
         for (DeletedLog log : closed) {
-            DescriptorWait.run(() -> store.deleteTree(log.directory()));
+            DescriptorWait.run(() -> directories.deleteMarked(log.directory()));
         }
     }
 

@@ -304,6 +304,29 @@ public final class PartitionDirectories {
         return renameTo(directory, ".", DELETED);
     }
 
+    /** As {@link #markDeleted}, but sets a directory aside if it has saved records. */
+    Path markReassigned(Path directory) throws IOException {
+        if (store.list(directory).stream().noneMatch(SegmentFiles::isCutFile)) {
+            return markDeleted(directory);
+        }
+        Path aside = renameTo(directory, UNKNOWN + ".", "");
+        LOGGER.warn("the truncated records that were saved in {} are now in {}", directory, aside);
+        return aside;
+    }
+
+    /** Deletes a marked directory. One that is set aside keeps its name file and saved records. */
+    void deleteMarked(Path directory) throws IOException {
+        if (directory.toString().endsWith(DELETED)) {
+            store.deleteTree(directory);
+        } else if (store.isDirectory(directory)) {
+            for (Path file : store.list(directory)) {
+                if (!SegmentFiles.isCutFile(file) && !file.endsWith(METADATA)) {
+                    store.deleteTree(file);
+                }
+            }
+        }
+    }
+
     private Path renameTo(Path directory, String before, String after) throws IOException {
         String name = String.valueOf(directory.getFileName());
         int number = 0;

@@ -176,7 +176,7 @@ public final class DiskPartitionStore implements PartitionStore {
 
     private void deleteMoved(TopicPartition name, PartitionLog log) {
         try {
-            directory.deleteLog(log);
+            directory.deleteReassignedLog(log);
             LOG.info("{} was reassigned to other brokers; the local replica is deleted", name);
         } catch (IOException e) {
             LOG.warn(
@@ -350,10 +350,14 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void delete(Partition partition) throws IOException {
+    public void delete(Partition partition, boolean reassigned) throws IOException {
         partition.maintenance().releaseProducers();
         try {
-            directory.deleteLog(partition.log());
+            if (reassigned) {
+                directory.deleteReassignedLog(partition.log());
+            } else {
+                directory.deleteLog(partition.log());
+            }
         } catch (MlogException failure) {
             throw new IOException(failure.reason(), failure);
         }

@@ -229,7 +229,7 @@ final class HostedPartitionDiff {
 
     private void delete(Partition partition) {
         try {
-            store.delete(partition);
+            store.delete(partition, acted.topic(partition.topicId()).isPresent());
         } catch (IOException failure) {
             LOG.error(
                     "the records of deleted partition {} cannot be removed: {}",

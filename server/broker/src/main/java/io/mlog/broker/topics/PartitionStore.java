@@ -46,8 +46,12 @@ public interface PartitionStore {
     /** Applies a topic's present configuration. */
     void update(Partition hosted, TopicSettings settings);
 
-    /** Deletes the records of a partition that is not hosted any more. */
-    void delete(Partition partition) throws IOException;
+    /**
+     * Deletes the records of a partition that is not hosted any more.
+     *
+     * @param reassigned whether the topic still exists, so that saved records must be kept
+     */
+    void delete(Partition partition, boolean reassigned) throws IOException;
 
     /**
      * Opens, in parallel, the partitions of {@code image} that this disk has, deletes those that

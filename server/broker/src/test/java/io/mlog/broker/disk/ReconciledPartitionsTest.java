@@ -12,11 +12,14 @@ import io.mlog.partitions.Partition;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a broker hosts follows the metadata. */
 class ReconciledPartitionsTest extends OneOfThreeBrokers {
@@ -64,6 +67,46 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
 
         assertThat(hosted.all()).isEmpty();
         assertThat(directory.found()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReassignmentKeepsOnlyTheSavedRecords(boolean whileOffline) throws IOException {
+        Path saved = saveARecord();
+        ByteBuffer records = disk.readFirst(saved, 1000);
+        submit(
+                new MetadataCommand.ReassignPartitions(
+                        List.of(new MetadataCommand.Reassignment(ORDERS, List.of(2)))));
+        if (whileOffline) {
+            register(1, 11);
+            restart(Crash.PROCESS, 11);
+        }
+        act();
+
+        Path aside = Path.of("/data/orders-0.unknown.0");
+        Path kept = aside.resolve(saved.getFileName());
+        assertThat(disk.list(aside))
+                .containsExactlyInAnyOrder(kept, aside.resolve("partition.metadata"));
+        register(1, 12);
+        restart(Crash.POWER, 12);
+        act();
+        assertThat(directory.found()).isEmpty();
+        assertThat(disk.readFirst(kept, 1000)).isEqualTo(records);
+    }
+
+    @Test
+    void deletingATopicDeletesItsSavedRecords() throws IOException {
+        saveARecord();
+        submit(new MetadataCommand.DeleteTopic("orders", ORDERS_ID));
+        act();
+
+        assertThat(disk.list(Path.of("/data"))).noneMatch(file -> file.toString().contains("orders"));
+    }
+
+    private Path saveARecord() {
+        create("orders", ORDERS_ID, List.of(List.of(1, 2)));
+        append(0);
+        return hosted(ORDERS).log().keepCopyFrom(0);
     }
 
     @Test

@@ -230,7 +230,7 @@ class MetadataTopicsTest {
         }
 
         @Override
-        public void delete(Partition partition) {
+        public void delete(Partition partition, boolean reassigned) {
             throw new AssertionError("deletes " + partition.name());
         }
 

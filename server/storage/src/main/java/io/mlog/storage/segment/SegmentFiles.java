@@ -93,6 +93,11 @@ public record SegmentFiles(Path directory, long baseOffset, String stage, Path l
         }
     }
 
+    /** Whether the file has a name from {@link #unusedCutFile}. */
+    public static boolean isCutFile(Path file) {
+        return String.valueOf(file.getFileName()).matches("\\d{20}-cut-\\d+\\.log");
+    }
+
     /** The segments of a stage in a directory, in offset order. */
     public static List<SegmentFiles> list(FileStore store, Path directory, String stage)
             throws IOException {
