@@ -89,15 +89,16 @@ public final class LinkedLog {
     }
 
     /**
-     * The offset from which this log is known to differ from the source's (R5).
+     * The offset from which this log may differ from the source's (R5). If this log lacks the
+     * source's epoch, earlier epochs may differ too, and only the log start offset is safe.
      *
      * @param sourceEnd the source's largest epoch at or below this log's last one, and its end
      */
     public long divergence(OffsetAndEpoch sourceEnd) {
-        return FollowerRules.truncationPoint(
-                sourceEnd,
-                replica.log().endOffsetOfEpoch(sourceEnd.leaderEpoch()),
-                replica.tiered().startOffset());
+        OffsetAndEpoch ownEnd = replica.log().endOffsetOfEpoch(sourceEnd.leaderEpoch());
+        long start = replica.tiered().startOffset();
+        long offset = FollowerRules.truncationPoint(sourceEnd, ownEnd, start);
+        return ownEnd.leaderEpoch() == sourceEnd.leaderEpoch() ? offset : Math.min(offset, start);
     }
 
     /** Why this leader has not finished a truncation; empty if nothing is known to delay it. */

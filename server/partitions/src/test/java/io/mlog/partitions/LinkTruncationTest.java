@@ -61,6 +61,11 @@ final class LinkTruncationTest extends LinkedReplicas {
     }
 
     @Test
+    void anEpochThatOnlyTheSourceHasProvesNoCommonRecord() {
+        assertThat(leader.partition.linked().divergence(new OffsetAndEpoch(9, 6))).isZero();
+    }
+
+    @Test
     void theNextLeaderRepeatsAnInterruptedTruncation() throws IOException {
         truncate(leader, AT_DIVERGENCE, 1, 2, 3);
         truncate(second, AT_DIVERGENCE, 1, 2, 3);
