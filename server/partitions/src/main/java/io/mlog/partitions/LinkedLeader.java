@@ -115,7 +115,27 @@ final class LinkedLeader {
         }
     }
 
-    // ---- failover
+    // ---- cutover and failover
+
+    /**
+     * Aborts the open transactions that began in copied batches. A write can pass Kafka's fence
+     * after the last check of a cutover, and no coordinator in this cluster would end it.
+     */
+    void abortCopiedTransactions(int firstEpoch) {
+        // The end is -1 once retention has removed all copied batches.
+        long copiedEnd = log.endOffsetOfEpoch(firstEpoch - 1).offset();
+        List<SavedProducer> open =
+                replica.producers().inTransaction(Integer.MAX_VALUE).stream()
+                        .filter(each -> each.transaction().orElseThrow().firstOffset() < copiedEnd)
+                        .toList();
+        try {
+            if (!open.isEmpty()) {
+                append(abortMarkers(open).flip());
+            }
+        } catch (MlogException failure) {
+            retry(failure, () -> abortCopiedTransactions(firstEpoch));
+        }
+    }
 
     /**
      * Aborts the open transactions and appends the gap, unless an earlier leader has done so. The
@@ -132,17 +152,30 @@ final class LinkedLeader {
             unrecordedGap = new OffsetGap(end - RemoteLog.GAP_OFFSETS, end);
             leader.logMoved();
         } catch (MlogException failure) {
-            replica.countRefusal(failure.code(), failure.reason());
-            if (log.offlineReason().isPresent()) {
-                replica.goneOffline(failure);
-            } else {
-                later(this::promote);
-            }
+            retry(failure, this::promote);
+        }
+    }
+
+    private void retry(MlogException failure, Runnable step) {
+        replica.countRefusal(failure.code(), failure.reason());
+        if (log.offlineReason().isPresent()) {
+            replica.goneOffline(failure);
+        } else {
+            later(step);
         }
     }
 
     private ByteBuffer closingBatches() {
         List<SavedProducer> open = replica.producers().inTransaction(Integer.MAX_VALUE);
+        ByteBuffer batches = abortMarkers(open);
+        int at = batches.position();
+        long offset = log.logEndOffset() + open.size();
+        GapBatch.put(batches, at, offset, (int) RemoteLog.GAP_OFFSETS, leader.leaderEpoch());
+        return batches.position(0).limit(at + BatchHeader.SIZE);
+    }
+
+    /** The buffer's position is after the markers, where a gap batch has room. */
+    private ByteBuffer abortMarkers(List<SavedProducer> open) {
         ByteBuffer batches =
                 ByteBuffer.allocate(open.size() * MarkerBatch.MAX_BYTES + BatchHeader.SIZE);
         long offset = log.logEndOffset();
@@ -157,9 +190,7 @@ final class LinkedLeader {
             BatchHeader.assign(marker, marker.position(), offset++, leader.leaderEpoch());
             batches.put(marker);
         }
-        int at = batches.position();
-        GapBatch.put(batches, at, offset, (int) RemoteLog.GAP_OFFSETS, leader.leaderEpoch());
-        return batches.position(0).limit(at + BatchHeader.SIZE);
+        return batches;
     }
 
     /** The epochs of a failover contain only markers and the gap, which is the last batch. */

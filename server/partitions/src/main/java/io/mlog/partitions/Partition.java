@@ -195,6 +195,8 @@ public final class Partition implements FetchTarget {
             replica.become(leader);
             if (view.link() instanceof LinkView.Promoting) {
                 leader.linked().promote();
+            } else if (view.link() instanceof LinkView.Writable writable && writable.firstEpoch() > 0) {
+                leader.linked().abortCopiedTransactions(writable.firstEpoch());
             }
         }
     }

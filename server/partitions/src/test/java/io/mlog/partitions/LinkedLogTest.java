@@ -182,7 +182,7 @@ final class LinkedLogTest extends LinkedReplicas {
     void tombstonesAfterTheCutoverStayUntilTheLinkIsDeleted() {
         source.produce(Acks.LEADER, tombstone("before"));
         copy();
-        elect(leader, new LinkView.Writable(1));
+        elect(leader, new LinkView.Writable(1, epoch + 1));
         leader.produce(Acks.LEADER, tombstone("after"));
         replicate(leader);
         leader.compact();

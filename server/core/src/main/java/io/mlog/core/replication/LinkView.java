@@ -5,9 +5,14 @@ package io.mlog.core.replication;
  * the leader epoch.
  */
 public sealed interface LinkView {
-    /** The topic is not linked, or is promoted. */
-    record Writable(long rollbackOffset) implements LinkView {
-        public static final Writable UNLINKED = new Writable(Long.MAX_VALUE);
+    /**
+     * The topic is not linked, or is promoted.
+     *
+     * @param firstEpoch the leader epoch of the promotion, which no copied batch reaches; 0 without
+     *     a link
+     */
+    record Writable(long rollbackOffset, int firstEpoch) implements LinkView {
+        public static final Writable UNLINKED = new Writable(Long.MAX_VALUE, 0);
     }
 
     /** The leader appends only the batches of the link's source. */

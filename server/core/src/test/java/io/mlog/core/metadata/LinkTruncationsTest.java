@@ -68,7 +68,7 @@ final class LinkTruncationsTest {
     @Test
     void replicasKnowTheCutoverOffsetUntilTheLinkIsDeleted() {
         cluster.done(new ChangeLink(new LinkStep.CutOver(TOPIC, List.of(4L, 9L), false)));
-        assertThat(view(1)).isEqualTo(new LinkView.Writable(9));
+        assertThat(view(1)).isEqualTo(new LinkView.Writable(9, epoch()));
         cluster.done(new ChangeLink(new LinkStep.BeginRollback(TOPIC)));
         assertThat(view(1).rollbackOffset()).isEqualTo(9);
 

@@ -84,7 +84,7 @@ public record LinksImage(
     public LinkView view(TopicId id, int partition) {
         LinkedTopic topic = topics.get(id);
         if (topic == null) {
-            return fenceOf(id, Long.MAX_VALUE);
+            return fenceOf(id, LinkView.Writable.UNLINKED);
         }
         LinkedTopic.Truncation truncation = topic.truncations().get(partition);
         return switch (topic.state()) {
@@ -94,14 +94,14 @@ public record LinksImage(
                             : new LinkView.Truncating(
                                     topic.link(), truncation.offset(), truncation.saveFrom());
             case PROMOTING -> new LinkView.Promoting(topic.link(), topic.promotionEpoch());
-            case PROMOTED -> fenceOf(id, topic.cutoverOffset(partition));
+            case PROMOTED -> fenceOf(id, new LinkView.Writable(topic.cutoverOffset(partition), topic.promotionEpoch()));
             case FENCED -> new LinkView.Fenced("the source of link '%s'".formatted(topic.link()), topic.cutoverOffset(partition));
         };
     }
 
-    private LinkView fenceOf(TopicId id, long rollbackOffset) {
+    private LinkView fenceOf(TopicId id, LinkView.Writable unfenced) {
         String cluster = fences.get(id);
-        return cluster == null ? new LinkView.Writable(rollbackOffset) : new LinkView.Fenced("cluster " + cluster, rollbackOffset);
+        return cluster == null ? unfenced : new LinkView.Fenced("cluster " + cluster, unfenced.rollbackOffset());
     }
 
     /** Whether neither a link nor a fence keeps clients from writing to the topic. */
