@@ -79,10 +79,14 @@ public final class Cutover implements Switch {
 
     @Override
     public void abort(SwitchJob job) {
-        if (!liftFence(job) && selected(job).stream().allMatch(topic -> topic.linked().state() == LinkState.PROMOTED)) {
+        if (liftFence(job)) {
+            return;
+        }
+        if (selected(job).stream().allMatch(topic -> topic.linked().state() == LinkState.PROMOTED)) {
             throw new MlogException(ErrorCode.INVALID_REQUEST,
                     "the topics are already promoted: use 'mlog link rollback %s' to return to the source".formatted(job.link().name()));
         }
+        job.note("no following topic was fenced, so nothing was changed");
     }
 
     /** Lifts the fences of the topics that still follow, and returns whether there were any. */

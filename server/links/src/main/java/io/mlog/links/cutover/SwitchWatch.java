@@ -102,7 +102,8 @@ public final class SwitchWatch implements LinkTask {
                 if (!late.isEmpty() && isWatched(topic.linked())) {
                     findings.topic(Level.PROBLEM, FindingCause.LINK_LATE_WRITES, topic.name(), late.size(),
                             ("the source of link %s has records or transaction markers from after the cutover: %s."
-                                    + " Move their producers to this cluster, and produce the missing records here")
+                                    + " Move their producers to this cluster, and produce the missing records here."
+                                    + " Compare first, because the link may have copied the earliest ones")
                                     .formatted(link.name(), MovingTopic.listed(late)));
                 }
                 if (!moving.contains(topic.name())) {

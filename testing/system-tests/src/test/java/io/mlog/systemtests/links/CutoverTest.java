@@ -139,6 +139,8 @@ class CutoverTest {
         assertFails(cutover("--topics", name, "--yes"), "share transactions with " + name + "-tied,");
 
         assertThat(cutover("--topics", name + ",.*-tied", "--yes").ok().out()).contains("still following the source: " + name + "-free");
+        assertThat(cutover("--abort", "--yes").ok().out()).contains("nothing was changed");
+        assertThat(sizeLimit(source, name).value()).isEqualTo("78");
         write(target, name + "-tied");
         write(source, name + "-free");
         assertReadOnly(target, name + "-free");
