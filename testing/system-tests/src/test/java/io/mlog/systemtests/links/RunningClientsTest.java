@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * What "Moving from Kafka" says about clients that keep running through a cutover. All tests share
  * one cutover. For the {@code proxied} applications, the broker's advertised address then leads to
- * mlog. For the {@code bootstrapped} applications, only the bootstrap address does.
+ * mlog. For the others, only the bootstrap address does.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -55,7 +55,7 @@ final class RunningClientsTest {
     private final List<Application> all = new ArrayList<>();
     private List<Application> proxied;
     private List<Application> bootstrapped;
-    private Application withoutRebootstrap;
+    private List<Application> needingRestart;
     private ApacheKafka kafka;
     private Site source;
     private Site target;
@@ -97,7 +97,7 @@ final class RunningClientsTest {
                 await(
                         "offset " + offset + " of " + group,
                         () -> protocol.equals("share")
-                                ? hasStartOffset(site, group, offset)
+                                ? printed("share read").contains(Long.toString(offset - 1)) && hasNoLag(site, group)
                                 : site.committed(group).containsValue(offset));
             }
         }
@@ -119,9 +119,23 @@ final class RunningClientsTest {
         CuttingProxy bootstrapProxy = begun(CuttingProxy.before(kafka.directPort(1), bootstrap));
         source = begun(Site.at("127.0.0.1:" + kafka.directPort(1)));
         target = begun(Site.at(mlog.address()));
-        proxied = startEachLibrary("proxied", advertised);
-        bootstrapped = startEachLibrary("bootstrapped", bootstrap, "metadata.recovery.strategy=rebootstrap");
-        withoutRebootstrap = start("default-java-3", java("3.9.1"), bootstrap, "classic");
+        Launch java4 = java(AppInfoParser.getVersion());
+        Launch java3 = java("3.9.1");
+        Launch newLibrdkafka = PythonSerializers.python(SCRIPT);
+        Launch oldLibrdkafka = DEBIAN_PYTHON.with(SCRIPT);
+        proxied = List.of(
+                start("proxied-java-4", java4, advertised, "classic,consumer,share"),
+                start("proxied-java-3", java3, advertised, "classic"),
+                start("proxied-new-c", newLibrdkafka, advertised, "classic,consumer"),
+                start("proxied-old-c", oldLibrdkafka, advertised, "classic"));
+        bootstrapped = List.of(
+                start("java-4", java4, bootstrap, "classic,consumer,share"),
+                start("java-3", java3, bootstrap, "classic", "metadata.recovery.strategy=rebootstrap"));
+        needingRestart = List.of(
+                start("default-java-3", java3, bootstrap, "classic"),
+                // librdkafka keeps its coordinator's old address. Both brokers have the ID 1.
+                start("new-c", newLibrdkafka, bootstrap, "classic"),
+                start("old-c", oldLibrdkafka, bootstrap, "classic"));
         target.link("old", source, ".*");
         for (Application each : all) {
             each.awaitPrinted("committed", "before");
@@ -181,7 +195,7 @@ final class RunningClientsTest {
 
     @Test
     @Order(4)
-    void withANewBootstrapAddressClientsMoveOnlyWhenKafkaStops() throws Exception {
+    void withANewBootstrapAddressOnlyRebootstrappingJavaClientsMoveWhenKafkaStops() throws Exception {
         for (Application each : bootstrapped) {
             assertThat(hasJoinedMlog(each)).as(each.topic).isFalse();
         }
@@ -196,7 +210,9 @@ final class RunningClientsTest {
             assertConsumed(each, 20);
             assertThat(hasJoinedMlog(each)).as(each.topic).isTrue();
         }
-        assertThat(hasJoinedMlog(withoutRebootstrap)).isFalse();
+        for (Application each : needingRestart) {
+            assertThat(hasJoinedMlog(each)).as(each.topic).isFalse();
+        }
     }
 
     private void assertProduced(Application application, int count) throws Exception {
@@ -211,9 +227,12 @@ final class RunningClientsTest {
             application.await(
                     "every record for the protocol " + protocol,
                     () -> application.printed(protocol + " read").containsAll(numbers(count)));
-            assertThat(application.printed(protocol + " read"))
-                    .as("%s, %s", application.topic, protocol)
-                    .containsOnlyOnceElementsOf(numbers(10));
+            // Kafka stores the start offset that a share group had before its last acknowledgement.
+            if (!protocol.equals("share")) {
+                assertThat(application.printed(protocol + " read"))
+                        .as("%s, %s", application.topic, protocol)
+                        .containsOnlyOnceElementsOf(numbers(10));
+            }
         }
     }
 
@@ -222,10 +241,10 @@ final class RunningClientsTest {
                 .all().get().values().stream().anyMatch(group -> !group.members().isEmpty());
     }
 
-    private static boolean hasStartOffset(Site site, String group, long offset) throws Exception {
+    private static boolean hasNoLag(Site site, String group) throws Exception {
         return site.admin().listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(group).get().values().stream()
-                .anyMatch(partition -> partition.startOffset() == offset);
+                .anyMatch(partition -> partition != null && partition.lag().orElse(-1L) == 0);
     }
 
     private List<String> values(String topic) throws Exception {
@@ -236,21 +255,16 @@ final class RunningClientsTest {
         return IntStream.range(0, count).mapToObj(Integer::toString).toList();
     }
 
-    private List<Application> startEachLibrary(String prefix, int port, String... settingsOfJava3)
-            throws Exception {
+    private void startAtEarliest(String shareGroup) throws Exception {
         AlterConfigOp earliest =
                 new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-        ConfigResource shareGroup = new ConfigResource(ConfigResource.Type.GROUP, prefix + "-java-4.share");
-        source.admin().incrementalAlterConfigs(Map.of(shareGroup, List.of(earliest))).all().get();
-        return List.of(
-                start(prefix + "-java-4", java(AppInfoParser.getVersion()), port, "classic,consumer,share"),
-                start(prefix + "-java-3", java("3.9.1"), port, "classic", settingsOfJava3),
-                start(prefix + "-librdkafka-old", DEBIAN_PYTHON.with(SCRIPT), port, "classic"),
-                start(prefix + "-librdkafka-new", PythonSerializers.python(SCRIPT), port, "classic,consumer"));
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, shareGroup);
+        source.admin().incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
     }
 
     private Application start(String topic, Launch program, int port, String protocols, String... settings)
             throws Exception {
+        startAtEarliest(topic + ".share");
         source.createTopic(topic, 1);
         source.createTopic(topic + ".transactions", 1);
         Child process = begun(Child.start(program.with("127.0.0.1:" + port, topic, protocols).with(settings)));
