@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.LinkState;
+import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -361,14 +362,17 @@ final class SchemasTopic implements RegistryLog {
                 });
     }
 
-    /** A link truncates only a FOLLOWING topic, and raises the leader epoch before and after. */
+    /**
+     * A link truncates only a FOLLOWING topic, and raises the leader epoch before and after. A reverse
+     * link may come and go between two reads, but leaves the epoch higher by at least its margin.
+     */
     @Override
     public int truncationEpoch() {
         MetadataImage image = topics.metadata();
+        int epoch = image.partition(partition).map(PartitionImage::leaderEpoch).orElse(0);
         return image.links().topic(topicId())
-                .flatMap(linked -> linked.state() == LinkState.FOLLOWING
-                        ? image.partition(partition).map(PartitionImage::leaderEpoch) : Optional.of(linked.promotionEpoch()))
-                .orElse(0);
+                .map(linked -> linked.state() == LinkState.FOLLOWING ? epoch : linked.promotionEpoch())
+                .orElse(epoch / LinkedTopic.EPOCH_MARGIN);
     }
 
     private TopicId topicId() {
