@@ -105,7 +105,25 @@ class AclFenceTest {
             // The plaintext listener's clients are super users.
             write(source, "guarded");
             target.awaitOutput("guarded-0 offsets 5 to 5", "why", "cluster");
+
+            rollBackWithTheDocumentedPermissions(source, target);
         }
+    }
+
+    private static void rollBackWithTheDocumentedPermissions(Site source, Site target) throws Exception {
+        String topic = "guarded-returned";
+        source.createTopic(topic, 1);
+        target.awaitCopy(source, topic);
+        target.mlog("link", "cutover", "old", "--yes").ok();
+        try (var producer = openTransaction(target.address(), Map.of(), topic)) {
+            producer.commitTransaction();
+        }
+        String[] rollback = {"link", "rollback", "old", "--topics", topic, "--yes"};
+        assertThat(target.mlog(rollback).err()).contains("CLUSTER_ACTION", "nothing was changed");
+        add(source, allow("link", AclOperation.CLUSTER_ACTION, CLUSTER), allow("link", AclOperation.WRITE, GUARDED));
+        target.mlog(rollback).ok();
+        source.assertCopy(target, topic);
+        assertThat(acls(source)).contains(denial("guarded")).doesNotContain(denial(topic));
     }
 
     private static void add(Site site, AclBinding... acls) throws Exception {
