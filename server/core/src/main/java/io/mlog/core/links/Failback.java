@@ -51,10 +51,10 @@ public record Failback(long sourceStart, long sourceEnd, long localStart, long c
     /**
      * The truncation of the old source; empty if it can continue at its end.
      *
-     * @param mayLackTombstones whether compaction may have removed tombstones since the promotion
+     * @param mayLackMarkers whether compaction may have removed transaction markers since the promotion
      */
-    public Optional<Truncation> truncation(long divergence, boolean mayLackTombstones) {
-        if (sourceEnd > 0 && (mayLackTombstones || divergence < localStart || divergence == sourceStart)) {
+    public Optional<Truncation> truncation(long divergence, boolean mayLackMarkers) {
+        if (sourceEnd > 0 && (mayLackMarkers || divergence < localStart || divergence == sourceStart)) {
             return Optional.of(new Truncation(0, divergence));
         }
         return divergence < sourceEnd ? Optional.of(new Truncation(divergence, divergence)) : Optional.empty();

@@ -94,8 +94,6 @@ final class KafkaRollback implements Rollback.Steps {
         warnings.add("stop all clients of these topics first, and start them on the source only when the rollback is complete: an earlier write on the source makes it fail permanently");
         warnings.add("aborted records, and changes of configs, ACLs, quotas and users, are not returned");
         mention(warnings, "this cluster has already deleted some new records of %s, which are not returned", deleted);
-        mention(warnings, "a deleted key reappears in %s if compaction has already removed its tombstone in this cluster (delete.retention.ms)",
-                topics.where(ReturningTopics::isCompacted).names());
         mention(warnings, "the source gives the returned records of %s new LogAppendTime timestamps",
                 topics.where(topic -> "LogAppendTime".equals(topic.image().configs().get(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))).names());
     }

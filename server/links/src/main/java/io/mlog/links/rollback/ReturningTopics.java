@@ -4,7 +4,6 @@ import static io.mlog.links.cutover.MovingTopic.listed;
 
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.image.Link;
-import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.LinkSteps;
 import io.mlog.links.copy.LinkProgress;
@@ -95,9 +94,5 @@ record ReturningTopics(FeatureContext context, Sources sources, LinkProgress pro
     /** Applies one step to all topics atomically. */
     void commit(SwitchJob job, Function<MovingTopic, LinkStep> step) {
         job.retry(() -> LinkSteps.commit(context.log(), all().stream().map(step).toList()));
-    }
-
-    static boolean isCompacted(MovingTopic topic) {
-        return topic.image().configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "").contains("compact");
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mlog.core.links.Failback;
 import io.mlog.core.metadata.image.LinkedTopic;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.links.cutover.MovingTopic;
 import io.mlog.links.cutover.SwitchJob;
 import io.mlog.links.sync.Leaders;
@@ -40,6 +41,7 @@ final class SourceTails {
     /** Blocks, and passes a sentence about each tail to {@code tails}. */
     List<ReverseLink.Truncation> truncations(MovingTopic topic, Consumer<String> tails) {
         LinkedTopic linked = topic.linked();
+        boolean compacted = topic.image().configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "").contains("compact");
         List<ReverseLink.Truncation> truncations = new ArrayList<>();
         for (TopicPartition name : topic.partitions()) {
             long end = sourceEnds.getOrDefault(name, 0L);
@@ -56,7 +58,7 @@ final class SourceTails {
                 return epoch < linked.promotionEpoch() && epoch == epochAt(source, name, offset);
             });
             boolean written = requireNonNull(localEnds.get(name)).logEndOffset() > cutoverOffset;
-            failback.truncation(divergence, written && ReturningTopics.isCompacted(topic))
+            failback.truncation(divergence, written && compacted)
                     .ifPresent(each -> truncations.add(new ReverseLink.Truncation(name.partition(), each.offset(), each.saveFrom())));
             if (divergence < end) {
                 tails.accept("the source truncates offsets %d to %d of %s, and saves them as *-cut-*.log in the partition's directory".formatted(divergence, end - 1, name));

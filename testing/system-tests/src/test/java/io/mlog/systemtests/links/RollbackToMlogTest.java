@@ -290,7 +290,7 @@ class RollbackToMlogTest {
         try (var producer = KafkaClients.producer(site.address(), Map.of("enable.idempotence", false, "retries", 0, "acks", "1"))) {
             Await.until(Site.LIMIT, "the rejection of a write", () -> {
                 try {
-                    throw new AssertionError("wrote " + producer.send(new ProducerRecord<>(name, 0, null, null)).get());
+                    throw new AssertionError("wrote " + producer.send(new ProducerRecord<>(name, 0, new byte[0], null)).get());
                 } catch (ExecutionException e) {
                     return e.getCause() instanceof NotEnoughReplicasException;
                 }
