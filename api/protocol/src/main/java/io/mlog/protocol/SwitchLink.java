@@ -95,7 +95,7 @@ public final class SwitchLink {
      * The request.
      *
      * @param topics empty for all topics of the link
-     * @param noFence whether a cutover leaves the source unchanged
+     * @param noFence whether a cutover, or the abort of a rollback, leaves the source unchanged
      * @param timeoutMs how long each step may wait without progress; one minute by default
      * @param reverse how an mlog source reaches this cluster during a rollback; by default at the
      *     advertised addresses, without TLS and credentials

@@ -114,18 +114,25 @@ public final class Rollback implements Switch {
             job.note("no topic is read-only for an unfinished rollback, so nothing was changed");
             return;
         }
-        List<String> returned = List.of();
-        try (Steps steps = steps(job.link(), names(topics), job.request())) {
+        if (job.request().noFence()) {
+            job.note("the source was not fenced and may accept writes too: keep all producers away from it");
+        } else {
+            blockSource(job, names(topics));
+        }
+        job.retry(() -> LinkSteps.commit(context.log(), topics.stream().map(topic -> new LinkStep.AbortRollback(topic.id())).toList()));
+        job.note("this cluster accepts writes to %s again".formatted(listed(names(topics))));
+    }
+
+    private void blockSource(SwitchJob job, List<String> names) {
+        List<String> returned;
+        try (Steps steps = steps(job.link(), names, job.request())) {
             returned = steps.blockSource(job);
         } catch (MlogException failure) {
-            // If the source is lost, the topics would otherwise stay read-only in both clusters.
-            job.note("the source may accept writes too, so keep all producers away from it: " + failure.reason());
+            throw impossible("the source cannot be fenced, so the topics stay read-only here (%s): if the source is lost, add --no-fence".formatted(failure.reason()));
         }
         if (!returned.isEmpty()) {
             throw impossible("the source already accepts writes to %s: repeat the command without --abort".formatted(listed(returned)));
         }
-        job.retry(() -> LinkSteps.commit(context.log(), topics.stream().map(topic -> new LinkStep.AbortRollback(topic.id())).toList()));
-        job.note("this cluster accepts writes to %s again".formatted(listed(names(topics))));
     }
 
     private Steps steps(Link link, List<String> names, Request request) {

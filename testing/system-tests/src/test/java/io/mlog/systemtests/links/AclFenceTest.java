@@ -120,7 +120,19 @@ class AclFenceTest {
         }
         String[] rollback = {"link", "rollback", "old", "--topics", topic, "--yes"};
         assertThat(target.mlog(rollback).err()).contains("CLUSTER_ACTION", "nothing was changed");
-        add(source, allow("link", AclOperation.CLUSTER_ACTION, CLUSTER), allow("link", AclOperation.WRITE, GUARDED));
+        add(source, allow("link", AclOperation.CLUSTER_ACTION, CLUSTER));
+        target.awaitOutput("grant the link's user WRITE", "link", "rollback", "old", "--topics", topic, "--yes", "--timeout", "1s");
+
+        // The fence is lifted now, and without ALTER an abort cannot set it again.
+        AclBinding alter = allow("link", AclOperation.ALTER, CLUSTER);
+        source.admin().deleteAcls(List.of(alter.toFilter())).all().get();
+        Await.until(LIMIT, "the removal of ALTER", () -> !acls(source).contains(alter));
+        assertThat(target.mlog("link", "rollback", "old", "--abort", "--yes").err()).contains("stay read-only here");
+        RollbackToMlogTest.assertReadOnly(target, topic);
+        target.mlog("link", "rollback", "old", "--abort", "--no-fence", "--yes").ok();
+        write(target, topic);
+
+        add(source, allow("link", AclOperation.WRITE, GUARDED));
         target.mlog(rollback).ok();
         source.assertCopy(target, topic);
         assertThat(acls(source)).contains(denial("guarded")).doesNotContain(denial(topic));

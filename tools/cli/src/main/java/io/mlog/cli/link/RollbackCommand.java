@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Returns promoted topics to their source. */
 @Command(
@@ -27,6 +28,9 @@ final class RollbackCommand extends SwitchCommand {
     @Option(names = "--abort", description = "End an unfinished rollback, and make the topics writable here again.")
     private boolean abort;
 
+    @Option(names = "--no-fence", description = "With --abort: do not contact the source, because it is lost. Both clusters may then accept writes.")
+    private boolean noFence;
+
     @Option(names = "--reverse-from", paramLabel = "HOST:PORT,...", split = ",", hideParamSyntax = true,
             description = "Addresses at which an mlog source reaches this cluster (default: the advertised addresses).")
     private List<String> reverseFrom = new ArrayList<>();
@@ -37,7 +41,10 @@ final class RollbackCommand extends SwitchCommand {
 
     @Override
     Request request() {
-        Request request = request(Kind.ROLLBACK, abort, false);
+        if (noFence && !abort) {
+            throw new ParameterException(spec.commandLine(), "--no-fence applies only together with --abort");
+        }
+        Request request = request(Kind.ROLLBACK, abort, noFence);
         return reverseFrom.isEmpty() && reverseConfig.isEmpty()
                 ? request
                 : request.withReverse(new ReverseLink.Connection(reverseFrom, reverseConfig.map(file -> SourceOptions.read(file).linkProperties()).orElse(Map.of())));

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 abstract class SwitchCommand implements Callable<Integer> {
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec CommandSpec spec = CommandSpec.create();
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
@@ -77,7 +77,8 @@ abstract class SwitchCommand implements Callable<Integer> {
             if (request.action() == Action.ABORT) {
                 output.tell(request.kind() == Kind.CUTOVER
                         ? "The abort removes the source's fence from the topics that are not promoted."
-                        : "The abort makes the topics of the unfinished rollback writable in this cluster again, and fences them on the source.",
+                        : "The abort makes the topics of the unfinished rollback writable in this cluster again, "
+                                + (request.noFence() ? "although the source may accept writes too." : "and fences them on the source."),
                         "abort", request.kind().toString());
                 return dryRun ? 0 : execute(links, request, Phase.ABORTED);
             }
