@@ -65,7 +65,8 @@ class GroupCopyTest {
             link(kafka);
             TopicPartition second = new TopicPartition(name, 1);
             OffsetAndMetadata exact = new OffsetAndMetadata(4, Optional.of(0), "note");
-            List<String> groups = IntStream.range(0, 20).mapToObj(i -> name + "-" + i).toList();
+            // More than verify compares in one step.
+            List<String> groups = IntStream.range(0, 130).mapToObj(i -> name + "-" + i).toList();
             for (String group : groups) {
                 kafka.admin().alterConsumerGroupOffsets(group, Map.of(first, exact, second, new OffsetAndMetadata(99, Optional.of(0), "ahead"))).all().get();
             }
@@ -74,7 +75,7 @@ class GroupCopyTest {
                 Await.until(LIMIT, "the offsets of " + group, () -> target.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get()
                         .equals(Map.of(first, exact, second, new OffsetAndMetadata(10, "ahead"))));
             }
-            assertThat(verify().ok().out()).contains("20 records in 2 partitions", "20 groups");
+            assertThat(verify().ok().out()).contains("20 records in 2 partitions", "130 groups");
         }
     }
 
