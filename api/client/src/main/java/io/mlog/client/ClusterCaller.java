@@ -130,6 +130,11 @@ final class ClusterCaller implements AutoCloseable {
         return start(new RetryingCall<>(this, request, new Route.Any(), retryPolicy, deadline));
     }
 
+    /** Sends a repeatable request whose response can take long to any node. */
+    <R extends RpcResponse> CompletableFuture<R> slow(RpcRequest<R> request) {
+        return start(new RetryingCall<>(this, request, new Route.Probed(), RetryPolicy.ALWAYS, requestDeadline()));
+    }
+
     /** Sends the request to the leader of a partition. */
     <R extends RpcResponse> CompletableFuture<R> leader(
             TopicPartition partition, RpcRequest<R> request, Deadline deadline) {

@@ -63,7 +63,7 @@ public final class Links {
      * @param topics regular expressions for whole topic names; empty for all topics of the link
      * @param progress receives the totals after each step
      */
-    public VerifyLink.Response verify(String name, List<String> topics, java.util.function.Consumer<VerifyLink.Response> progress) {
+    public VerifyLink.Response verify(String name, List<String> topics, Consumer<VerifyLink.Response> progress) {
         VerifyLink.Response total = new VerifyLink.Response(0, 0, 0, 0, List.of(), List.of(), Optional.empty());
         do {
             VerifyLink.Response step = call(new VerifyLink.Request(name, topics, total.cursor()));
@@ -131,6 +131,6 @@ public final class Links {
 
     /** Every request about links can be repeated. */
     private <R extends RpcResponse> R call(RpcRequest<R> request) {
-        return caller.await(caller.any(request, RetryPolicy.ALWAYS, caller.requestDeadline()));
+        return caller.await(caller.slow(request));
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.protocol.FindRaftLeader;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -93,6 +94,8 @@ final class RetryingCall<R extends RpcResponse> {
         Optional<HostPort> known = redirect.or(this::knownAddress);
         if (known.isPresent()) {
             send(known.get(), deadline.remainingMs());
+        } else if (route instanceof Route.Probed) {
+            probe();
         } else if (partition.isEmpty()) {
             send(
                     caller.nodes().any(),
@@ -131,6 +134,20 @@ final class RetryingCall<R extends RpcResponse> {
         hurried = timeoutMs < LITTLE_MS;
         caller.once(address, request, timeoutMs)
                 .whenComplete(loudly((reply, failure) -> settle(address, reply, failure)));
+    }
+
+    private void probe() {
+        HostPort address = caller.nodes().any();
+        long timeoutMs = patienceMs();
+        hurried = timeoutMs < LITTLE_MS;
+        caller.once(address, new FindRaftLeader.Request(), timeoutMs)
+                .whenComplete(loudly((reply, failure) -> {
+                    if (failure == null) {
+                        send(address, deadline.remainingMs());
+                    } else {
+                        lookUpFailed(address, failure);
+                    }
+                }));
     }
 
     private void findLeader(TopicPartition of) {

@@ -7,6 +7,9 @@ sealed interface Route {
     /** Any node: it can answer, or names the node that can. */
     record Any() implements Route {}
 
+    /** As {@link Any}, for slow work: a node that responds to a probe gets the whole timeout. */
+    record Probed() implements Route {}
+
     /** The partition's leader. */
     record Leader(TopicPartition partition) implements Route {}
 

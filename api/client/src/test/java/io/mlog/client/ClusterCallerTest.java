@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.protocol.FindRaftLeader;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -280,6 +281,18 @@ class ClusterCallerTest {
 
             assertThat(caller.await(created).topic()).isEqualTo("new");
             assertThat(other.received()).isEmpty();
+        }
+    }
+
+    @Test
+    void slowWorkGoesOnlyToANodeThatResponds() throws IOException {
+        broker.script(request -> new Verdict.Ignore());
+        try (FakeBroker other = new FakeBroker(logs);
+                ClusterCaller caller = caller(config -> config.addresses(List.of(broker.address(), other.address())).patience(Duration.ofMillis(1)))) {
+            other.script(request -> request instanceof FindRaftLeader.Request ? FakeBroker.answer(ErrorCode.LEADER_NOT_AVAILABLE, "no controller") : new Verdict.Serve());
+            assertThat(caller.await(caller.slow(CREATE)).topic()).isEqualTo("new");
+            assertThat(broker.received(CreateTopic.Request.class)).isEmpty();
+            assertThat(other.received(CreateTopic.Request.class)).hasSize(1);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 
 /** Summarizes the metadata of a link and the reports of its leaders. */
 record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Partition> reports) {
+    private static final long MAX_AGE_MS = 10_000;
 
     /** Without the topics. */
     DescribeLinks.Link summary() {
@@ -70,7 +71,7 @@ record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Parti
                     continue;
                 }
                 // Without fetches, the last known end of the source would suggest a lag of 0.
-                known &= !link.paused() && topic.copies(index) && report.error().isEmpty() && report.sourceEnd() >= 0;
+                known &= !link.paused() && topic.copies(index) && report.error().isEmpty() && report.sourceEnd() >= 0 && (report.sourceEndAgeMs() <= MAX_AGE_MS || report.sourceEnd() > report.highWatermark());
                 copied += Math.max(0, report.highWatermark() - report.logStartOffset());
                 lag += Math.max(0, report.sourceEnd() - report.highWatermark());
                 bytesPerSecond += report.bytesPerSecond();

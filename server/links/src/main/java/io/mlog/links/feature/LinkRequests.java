@@ -15,7 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /**
- * Runs the blocking operations on links. A client repeats a request whose response is slow, so a
+ * Runs the blocking operations on links. A client repeats a request after a lost connection, so a
  * request joins an equal one that is still running. Thread-safe once the operations are added.
  */
 final class LinkRequests implements LinkService {
