@@ -38,8 +38,14 @@ public final class AccessCopy {
      * users may be the fence of an earlier cutover.
      */
     public static boolean follows(MetadataImage image, String link, Acl acl) {
-        if (acl.resourceType() != ResourceType.TOPIC || acl.prefixed() || acl.name().equals(Acl.ANY)) {
+        if (acl.resourceType() != ResourceType.TOPIC) {
             return true;
+        }
+        if (acl.prefixed() || acl.name().equals(Acl.ANY)) {
+            // Revoking access to the source's retired topics must not lock out the moved clients.
+            return image.links().topicsOf(link).stream().filter(topic -> topic.state() == LinkState.PROMOTED)
+                    .flatMap(topic -> image.topic(topic.id()).stream())
+                    .noneMatch(topic -> !acl.prefixed() || topic.name().startsWith(acl.name()));
         }
         Optional<TopicImage> local = image.topic(acl.name());
         return local.isEmpty()

@@ -52,7 +52,7 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
             return source.cappedAt(copiedEnd);
         }
 
-        private boolean changedLocally() {
+        public boolean changedLocally() {
             long now = local.offset();
             if (now == wanted().offset() || (now == NONE && !promoted)) {
                 return false;

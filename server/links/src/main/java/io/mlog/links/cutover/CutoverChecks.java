@@ -84,6 +84,7 @@ public final class CutoverChecks {
                 blockers.addAll(groups.blockers(link));
                 Map<String, Fence> fences = noFence ? Map.of() : fence.plan(link, topics);
                 fences.forEach((topic, planned) -> SourceFence.change(link, topic, planned).ifPresent(changes::add));
+                warnings.addAll(groups.warnings(link, names(topics)));
                 warnings.addAll(aboutFences(fences.values()));
                 if (!link.sourceIsMlog()) {
                     warnings.addAll(aboutRollback(link, topics));

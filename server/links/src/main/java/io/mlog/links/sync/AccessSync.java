@@ -26,7 +26,9 @@ public final class AccessSync implements LinkTask {
     private final Sources sources;
 
     /** By link, a sentence about the entries that mlog cannot store. */
-    private final Map<String, String> omissions = new ConcurrentHashMap<>();
+    private final Map<String, Omission> omissions = new ConcurrentHashMap<>();
+
+    private record Omission(String sentence, boolean ofDenial) {}
 
     public AccessSync(FeatureContext context, Sources sources) {
         this.context = context;
@@ -64,7 +66,7 @@ public final class AccessSync implements LinkTask {
         });
         List<String> unsupported = access.unsupported();
         omissions.compute(name, (_, _) -> unsupported.isEmpty() ? null
-                : "Link %s omits %d of the source's ACLs and quotas. %s".formatted(name, unsupported.size(), unsupported.getFirst()));
+                : new Omission("Link %s omits %d of the source's ACLs and quotas. %s".formatted(name, unsupported.size(), unsupported.getFirst()), access.omitsDenial()));
     }
 
     private void apply(String link, List<AccessEdit> edits) {
@@ -90,8 +92,8 @@ public final class AccessSync implements LinkTask {
     public void report(FindingReport report) {
         omissions.keySet().retainAll(context.log().image().links().byName().keySet());
         if (!omissions.isEmpty()) {
-            report.cluster(FindingReport.Level.ADVICE, FindingCause.LINK_ACCESS_OMITTED,
-                    String.join(" ", new TreeMap<>(omissions).values()) + " Create replacements before the cutover, with mlog acl add or mlog quota set.");
+            report.cluster(omissions.values().stream().anyMatch(Omission::ofDenial) ? FindingReport.Level.WARNING : FindingReport.Level.ADVICE, FindingCause.LINK_ACCESS_OMITTED,
+                    String.join(" ", new TreeMap<>(omissions).values().stream().map(Omission::sentence).toList()) + " Create replacements before the cutover, with mlog acl add or mlog quota set.");
         }
     }
 }

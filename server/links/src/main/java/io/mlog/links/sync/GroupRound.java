@@ -116,7 +116,7 @@ final class GroupRound {
             record(name, true);
             return new Result(name, true, partitions, new OffsetCopy(true, Map.of()));
         }
-        remember(group, result, true);
+        remember(group, result, mode != Mode.OBSERVE);
         return result;
     }
 
@@ -194,7 +194,9 @@ final class GroupRound {
         seen.keySet().removeIf(partition -> linked(partition.topic()).isEmpty());
         for (Partition each : result.partitions()) {
             long after = result.localOffset(each).offset();
-            seen.put(each.name(), new Seen(each.source().offset(), committed ? after : each.local().offset(), after));
+            // A commit on the source stays new until a round has acted on it.
+            long there = each.previous().filter(_ -> !committed && !each.wanted().equals(each.local()) && !each.changedLocally()).map(Seen::source).orElse(each.source().offset());
+            seen.put(each.name(), new Seen(there, committed ? after : each.local().offset(), after));
         }
         history.put(group.name(), new OffsetHistory.Entry(everJoined(group), seen));
     }

@@ -90,13 +90,26 @@ public final class GroupSync implements LinkTask {
      * @return sentences about the groups that do not continue at the source's offsets
      */
     public List<String> copyFinal(Link link, Collection<String> topics) {
+        return finalRound(link, topics, Mode.COPY_SETTLED);
+    }
+
+    /** The sentences that {@link #copyFinal} would return. Commits no offset. */
+    public List<String> warnings(Link link, Collection<String> topics) {
+        try {
+            return finalRound(link, topics, Mode.OBSERVE);
+        } catch (MlogException e) {
+            return List.of("the groups were not checked: " + e.reason());
+        }
+    }
+
+    private List<String> finalRound(Link link, Collection<String> topics, Mode mode) {
         Set<String> selected = Set.copyOf(topics);
         return retrying(PATIENCE_MS, () -> {
             List<String> notes = new ArrayList<>();
             GroupRound round = round(link, topic -> selected.contains(topic) || isWritable(topic));
-            round.copy("", ALL, Mode.COPY_SETTLED, result -> {
+            round.copy("", ALL, mode, result -> {
                 List<Partition> kept = differing(result).filter(each -> selected.contains(each.name().topic())).toList();
-                if (!kept.isEmpty() && notes.size() <= MAX_NOTES) {
+                if (result.copy().moved() && !kept.isEmpty() && notes.size() <= MAX_NOTES) {
                     notes.add(notes.size() == MAX_NOTES ? "More groups keep their local offsets: mlog link verify %s lists them.".formatted(link.name()) : describe(result, kept));
                 }
             });

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 final class SourceAccess {
     private final Source source;
     private final Set<String> unsupported = new TreeSet<>();
+    private boolean omitsDenial;
 
     SourceAccess(Source source) {
         this.source = source;
@@ -42,6 +44,7 @@ final class SourceAccess {
                 try {
                     acls.add(KafkaAcls.of(CreateAclsRequest.aclCreation(each)));
                 } catch (MlogException e) {
+                    omitsDenial |= each.entry().permissionType() == AclPermissionType.DENY;
                     unsupported.add("The ACL %s %s for %s on %s '%s' is not copied: %s.".formatted(each.entry().permissionType(),
                             each.entry().operation(), each.entry().principal(), each.pattern().resourceType(), each.pattern().name(), e.reason()));
                 }
@@ -64,6 +67,11 @@ final class SourceAccess {
             }));
             return AccessImage.EMPTY.with(edits);
         });
+    }
+
+    /** Whether the copied ACLs may allow more than the source does. */
+    boolean omitsDenial() {
+        return omitsDenial;
     }
 
     /** Sentences about the entries that were read and that mlog cannot store. */

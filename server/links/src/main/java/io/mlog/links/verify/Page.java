@@ -31,7 +31,8 @@ final class Page {
     private int at;
     private long unread;
 
-    record Entry(long offset, long checksum, boolean marker) {}
+    /** Compaction removes a {@code lasting} record only after a later one with the same key. */
+    record Entry(long offset, long checksum, boolean marker, boolean lasting) {}
 
     /**
      * @param room is released after each batch
@@ -92,7 +93,8 @@ final class Page {
             records.skipTo(unread);
             while (records.hasNext() && entries.size() < RECORDS_AT_ONCE) {
                 LogRecord record = records.next();
-                entries.add(new Entry(record.offset(), checksum(batch, record), BatchHeader.control(batch, 0)));
+                entries.add(new Entry(record.offset(), checksum(batch, record), BatchHeader.control(batch, 0),
+                        record.key() != null && record.value() != null && !BatchHeader.transactional(batch, 0)));
                 unread = record.offset() + 1;
             }
             return !records.hasNext();

@@ -60,7 +60,7 @@ record PartitionComparison(TopicPartition partition, Leaders source, Leaders loc
             } else {
                 Page here = from < localStart ? new Page(ByteBuffer.allocate(0), from, work) : fetch(local, from, pages, work);
                 to = Math.min(to, Math.min(localEnd, Math.max(localStart, here.endOffset())));
-                result = PageComparison.of(there, here, to, compacts);
+                result = PageComparison.of(there, here, to, compacts, cutoverOffset.isEmpty() ? localEnd - 1 : Cursor.UNKNOWN);
             }
             cursor.offset = to;
             return result;

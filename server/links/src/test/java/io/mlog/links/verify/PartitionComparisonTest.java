@@ -54,6 +54,8 @@ class PartitionComparisonTest {
         assertThat(compare().difference()).contains("only the source has the record at offset 1");
         compacts = true;
         assertThat(compare()).isEqualTo(new PageComparison(3, 3, Optional.empty()));
+        local.start = 10;
+        assertThat(compare().difference()).contains("only the source has the record at offset 9");
     }
 
     @Test

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The ACLs and quotas of a Kafka cluster with an authorizer. */
 class AccessCopyTest {
+    private static final AclBinding TEAM = new AclBinding(new ResourcePattern(ResourceType.TOPIC, "ear", PatternType.PREFIXED), reader("team", "early").entry());
+
     @Test
     void additionsAndRemovalsAreCopiedUntilTheCutoverButNeverTheFence(@TempDir Path directory) throws Exception {
         try (ApacheKafka kafka = ApacheKafka.in(directory.resolve("kafka")).authorizer().start();
@@ -38,7 +40,7 @@ class AccessCopyTest {
             source.createTopic("late", 1);
             target.mlog("acl", "add", "--user", "both", "--operation", "read", "--topic", "late").ok();
             setQuota(target, "user", "both", "producer_byte_rate", 111.0);
-            source.admin().createAcls(List.of(reader("both", "late"), reader("leaver", "late"), reader("stayer", "early"))).all().get();
+            source.admin().createAcls(List.of(reader("both", "late"), reader("leaver", "late"), reader("stayer", "early"), TEAM)).all().get();
             setQuota(source, "user", "both", "producer_byte_rate", 222.0);
             setQuota(source, "user", "leaver", "producer_byte_rate", 333.0);
             setQuota(source, "client-id", null, "consumer_byte_rate", 4e9);
@@ -51,7 +53,7 @@ class AccessCopyTest {
 
             target.mlog("link", "cutover", "old", "--topics", "early", "--yes").ok();
             assertThat(source.admin().describeAcls(AclBindingFilter.ANY).values().get()).anyMatch(acl -> acl.entry().permissionType() == AclPermissionType.DENY);
-            source.admin().deleteAcls(Stream.of(reader("both", "late"), reader("leaver", "late"), reader("stayer", "early")).map(AclBinding::toFilter).toList()).all().get();
+            source.admin().deleteAcls(Stream.of(reader("both", "late"), reader("leaver", "late"), reader("stayer", "early"), TEAM).map(AclBinding::toFilter).toList()).all().get();
             setQuota(source, "user", "both", "producer_byte_rate", null);
             setQuota(source, "user", "leaver", "producer_byte_rate", null);
             setQuota(source, "client-id", null, "consumer_byte_rate", 5e9);
@@ -65,7 +67,7 @@ class AccessCopyTest {
                 Await.until(LIMIT, "group " + group, () -> !target.committed(group).isEmpty());
             }
             assertThat(quotas(target)).containsExactly(111.0, 5e9);
-            assertThat(target.mlog("acl", "list").ok().out()).contains("both", "stayer").doesNotContainIgnoringCase("leaver", "deny");
+            assertThat(target.mlog("acl", "list").ok().out()).contains("both", "stayer", "team").doesNotContainIgnoringCase("leaver", "deny");
             assertThat(broker.process().err().text()).contains("User:leaver from * to READ TOPIC late for link old");
         }
     }

@@ -194,6 +194,7 @@ class GroupCopyTest {
         Ran tried = verify();
         assertThat(tried.exit()).isEqualTo(1);
         assertThat(tried.out()).contains("and 9 here", "mlog group delete " + name);
+        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out()).contains("and 9 here");
         target.mlog("group", "delete", name).ok();
         verify().ok();
         assertThat(target.committed(name)).containsEntry(first, 4L);
