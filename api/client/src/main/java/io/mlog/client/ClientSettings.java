@@ -209,23 +209,42 @@ public final class ClientSettings {
 
     /**
      * Returns the TLS and SASL settings as the properties of a cluster link. Reads the files that
-     * the settings name, and returns certificates and keys as PEM text. The result contains secrets.
+     * the settings name, and returns certificates and keys as PEM text. The result contains
+     * secrets.
      */
     public Map<String, String> linkProperties() {
-        if (values.containsKey("token") || values.containsKey("token-file")
-                || find(KafkaClientFile.MECHANISM).filter(it -> it.text().equals("OAUTHBEARER")).isPresent()) {
+        if (values.containsKey("token")
+                || values.containsKey("token-file")
+                || find(KafkaClientFile.MECHANISM)
+                        .filter(it -> it.text().equals("OAUTHBEARER"))
+                        .isPresent()) {
             throw new IllegalArgumentException(
                     "a link cannot authenticate with a token: use SCRAM, PLAIN or a client certificate");
         }
-        Map<String, String> properties = new HashMap<>(tls((ca, own) -> {
-                    Map<String, String> tls = FileContexts.asPem(ca, own);
-                    Stream.of(KafkaClientFile.TLS_VERSIONS, KafkaClientFile.CIPHER_SUITES)
-                            .forEach(name -> find(name).ifPresent(value -> tls.put(name, value.text())));
-                    find(KafkaClientFile.HOST_VERIFICATION).ifPresent(none -> tls.put(KafkaClientFile.HOST_VERIFICATION, ""));
-                    tls.put(KafkaClientFile.PROTOCOL, "SSL");
-                    return tls;
-                })
-                .orElse(Map.of(KafkaClientFile.PROTOCOL, "PLAINTEXT")));
+        Map<String, String> properties =
+                new HashMap<>(
+                        tls(
+                                        (ca, own) -> {
+                                            Map<String, String> tls = FileContexts.asPem(ca, own);
+                                            Stream.of(
+                                                            KafkaClientFile.TLS_VERSIONS,
+                                                            KafkaClientFile.CIPHER_SUITES)
+                                                    .forEach(name ->
+                                                            find(name)
+                                                                    .ifPresent(value ->
+                                                                            tls.put(
+                                                                                    name,
+                                                                                    value.text())));
+                                            find(KafkaClientFile.HOST_VERIFICATION)
+                                                    .ifPresent(none ->
+                                                            tls.put(
+                                                                    KafkaClientFile
+                                                                            .HOST_VERIFICATION,
+                                                                    ""));
+                                            tls.put(KafkaClientFile.PROTOCOL, "SSL");
+                                            return tls;
+                                        })
+                                .orElse(Map.of(KafkaClientFile.PROTOCOL, "PLAINTEXT")));
         if (hasCredentials(values) || protocol().startsWith("SASL")) {
             Map<String, String> all = resolved();
             String user = all.get("login");
@@ -234,8 +253,11 @@ public final class ClientSettings {
                 throw new IllegalArgumentException(
                         "the source requires a user and a password: set both in sasl.jaas.config, or set login and password");
             }
-            properties.put(KafkaClientFile.PROTOCOL, "SASL_" + properties.get(KafkaClientFile.PROTOCOL));
-            properties.put(KafkaClientFile.MECHANISM, all.getOrDefault("mechanism", "SCRAM-SHA-256").toUpperCase(Locale.ROOT));
+            properties.put(
+                    KafkaClientFile.PROTOCOL, "SASL_" + properties.get(KafkaClientFile.PROTOCOL));
+            properties.put(
+                    KafkaClientFile.MECHANISM,
+                    all.getOrDefault("mechanism", "SCRAM-SHA-256").toUpperCase(Locale.ROOT));
             properties.put("sasl.username", user);
             properties.put("sasl.password", password);
         }
@@ -372,7 +394,8 @@ public final class ClientSettings {
                 && find(name).filter(old -> !old.text().equals(next.text())).isPresent();
     }
 
-    private <T> Optional<T> tls(BiFunction<Optional<FileContexts.Source>, Optional<FileContexts.Own>, T> reader) {
+    private <T> Optional<T> tls(
+            BiFunction<Optional<FileContexts.Source>, Optional<FileContexts.Own>, T> reader) {
         String password = find("tls-key-password").map(SettingValue::text).orElse("");
         String caPassword = find("tls-ca-password").map(SettingValue::text).orElse(password);
         Optional<FileContexts.Source> ca = find("tls-ca").map(file -> file.source(caPassword));
@@ -408,13 +431,13 @@ public final class ClientSettings {
     }
 
     private Tls contexts(Optional<FileContexts.Source> ca, Optional<FileContexts.Own> own) {
-            return Tls.of(
-                    new FileContexts(ca, own),
-                    find(KafkaClientFile.TLS_VERSIONS),
-                    find(KafkaClientFile.CIPHER_SUITES),
-                    find(KafkaClientFile.HOST_VERIFICATION)
-                            .filter(value -> value.text().equals("none"))
-                            .isEmpty());
+        return Tls.of(
+                new FileContexts(ca, own),
+                find(KafkaClientFile.TLS_VERSIONS),
+                find(KafkaClientFile.CIPHER_SUITES),
+                find(KafkaClientFile.HOST_VERIFICATION)
+                        .filter(value -> value.text().equals("none"))
+                        .isEmpty());
     }
 
     private static boolean truth(SettingValue value) {

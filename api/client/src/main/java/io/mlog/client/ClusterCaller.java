@@ -132,7 +132,9 @@ final class ClusterCaller implements AutoCloseable {
 
     /** Sends a repeatable request whose response can take long to any node. */
     <R extends RpcResponse> CompletableFuture<R> slow(RpcRequest<R> request) {
-        return start(new RetryingCall<>(this, request, new Route.Probed(), RetryPolicy.ALWAYS, requestDeadline()));
+        return start(
+                new RetryingCall<>(
+                        this, request, new Route.Probed(), RetryPolicy.ALWAYS, requestDeadline()));
     }
 
     /** Sends the request to the leader of a partition. */

@@ -91,14 +91,20 @@ final class FileContexts implements Supplier<SSLContext> {
         return context;
     }
 
-    /** The certificates and the decrypted key as PEM text, under the names of Kafka's properties. */
+    /**
+     * The certificates and the decrypted key as PEM text, under the names of Kafka's properties.
+     */
     static Map<String, String> asPem(Optional<Source> ca, Optional<Own> own) {
         Map<String, String> properties = new HashMap<>();
-        ca.ifPresent(source -> properties.put("ssl.truststore.certificates", Pem.of(source.parse(KeyFile::certificates))));
-        own.map(Own::read).ifPresent(key -> {
-            properties.put("ssl.keystore.certificate.chain", Pem.of(key.chain()));
-            properties.put("ssl.keystore.key", Pem.of(key.key()));
-        });
+        ca.ifPresent(source ->
+                properties.put(
+                        "ssl.truststore.certificates",
+                        Pem.of(source.parse(KeyFile::certificates))));
+        own.map(Own::read)
+                .ifPresent(key -> {
+                    properties.put("ssl.keystore.certificate.chain", Pem.of(key.chain()));
+                    properties.put("ssl.keystore.key", Pem.of(key.key()));
+                });
         return properties;
     }
 

@@ -55,7 +55,10 @@ final class KafkaClientFile {
     }
 
     static ClientSettings of(Map<String, String> properties, String origin) {
-        return new KafkaClientFile(KafkaProperties.ofJaas(properties, new SettingValue("", origin, Path.of("")))).translate(Path.of(origin));
+        return new KafkaClientFile(
+                        KafkaProperties.ofJaas(
+                                properties, new SettingValue("", origin, Path.of(""))))
+                .translate(Path.of(origin));
     }
 
     /** The credentials in the JAAS file that these JVM options name, as Kafka's tools read them. */

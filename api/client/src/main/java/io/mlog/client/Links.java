@@ -63,14 +63,22 @@ public final class Links {
      * @param topics regular expressions for whole topic names; empty for all topics of the link
      * @param progress receives the totals after each step
      */
-    public VerifyLink.Response verify(String name, List<String> topics, Consumer<VerifyLink.Response> progress) {
-        VerifyLink.Response total = new VerifyLink.Response(0, 0, 0, 0, List.of(), List.of(), Optional.empty());
+    public VerifyLink.Response verify(
+            String name, List<String> topics, Consumer<VerifyLink.Response> progress) {
+        VerifyLink.Response total =
+                new VerifyLink.Response(0, 0, 0, 0, List.of(), List.of(), Optional.empty());
         do {
             VerifyLink.Response step = call(new VerifyLink.Request(name, topics, total.cursor()));
-            total = new VerifyLink.Response(total.partitions() + step.partitions(), total.records() + step.records(),
-                    total.compacted() + step.compacted(), total.groups() + step.groups(),
-                    Stream.concat(total.differences().stream(), step.differences().stream()).toList(),
-                    Stream.concat(total.notes().stream(), step.notes().stream()).toList(), step.cursor());
+            total =
+                    new VerifyLink.Response(
+                            total.partitions() + step.partitions(),
+                            total.records() + step.records(),
+                            total.compacted() + step.compacted(),
+                            total.groups() + step.groups(),
+                            Stream.concat(total.differences().stream(), step.differences().stream())
+                                    .toList(),
+                            Stream.concat(total.notes().stream(), step.notes().stream()).toList(),
+                            step.cursor());
             progress.accept(total);
         } while (total.cursor().isPresent());
         return total;
@@ -81,7 +89,9 @@ public final class Links {
         return call(new DescribeLinks.Request(Optional.of(name))).links().get(0);
     }
 
-    /** Returns what a cutover, failover or rollback would do. The topics are regular expressions. */
+    /**
+     * Returns what a cutover, failover or rollback would do. The topics are regular expressions.
+     */
     public SwitchLink.Response planSwitch(SwitchLink.Request request) {
         return call(request.with(SwitchLink.Action.PLAN, request.topics()));
     }
@@ -94,12 +104,18 @@ public final class Links {
      * @param progress receives every response, on the calling thread
      * @return the last response, whose phase is DONE, ABORTED or FAILED
      */
-    public SwitchLink.Response runSwitch(SwitchLink.Request request, Consumer<SwitchLink.Response> progress) {
-        List<String> names = switch (request.action()) {
-            case START -> request.topics();
-            case ABORT -> List.of();
-            case PLAN, POLL -> throw new IllegalArgumentException("the action is " + request.action() + ", but must be START or ABORT");
-        };
+    public SwitchLink.Response runSwitch(
+            SwitchLink.Request request, Consumer<SwitchLink.Response> progress) {
+        List<String> names =
+                switch (request.action()) {
+                    case START -> request.topics();
+                    case ABORT -> List.of();
+                    case PLAN, POLL ->
+                            throw new IllegalArgumentException(
+                                    "the action is "
+                                            + request.action()
+                                            + ", but must be START or ABORT");
+                };
         for (SwitchLink.Request next = request; ; ) {
             SwitchLink.Response response = call(next);
             progress.accept(response);

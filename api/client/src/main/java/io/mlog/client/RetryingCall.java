@@ -1,12 +1,12 @@
 package io.mlog.client;
 
-import io.mlog.protocol.FindRaftLeader;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.FindRaftLeader;
 import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.RpcRequest;
@@ -141,13 +141,14 @@ final class RetryingCall<R extends RpcResponse> {
         long timeoutMs = patienceMs();
         hurried = timeoutMs < LITTLE_MS;
         caller.once(address, new FindRaftLeader.Request(), timeoutMs)
-                .whenComplete(loudly((reply, failure) -> {
-                    if (failure == null) {
-                        send(address, deadline.remainingMs());
-                    } else {
-                        lookUpFailed(address, failure);
-                    }
-                }));
+                .whenComplete(
+                        loudly((reply, failure) -> {
+                            if (failure == null) {
+                                send(address, deadline.remainingMs());
+                            } else {
+                                lookUpFailed(address, failure);
+                            }
+                        }));
     }
 
     private void findLeader(TopicPartition of) {

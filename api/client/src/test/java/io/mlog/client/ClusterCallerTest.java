@@ -1,6 +1,5 @@
 package io.mlog.client;
 
-import io.mlog.protocol.FindRaftLeader;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.FindRaftLeader;
 import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.ListOffsets;
@@ -288,8 +288,14 @@ class ClusterCallerTest {
     void slowWorkGoesOnlyToANodeThatResponds() throws IOException {
         broker.script(request -> new Verdict.Ignore());
         try (FakeBroker other = new FakeBroker(logs);
-                ClusterCaller caller = caller(config -> config.addresses(List.of(broker.address(), other.address())).patience(Duration.ofMillis(1)))) {
-            other.script(request -> request instanceof FindRaftLeader.Request ? FakeBroker.answer(ErrorCode.LEADER_NOT_AVAILABLE, "no controller") : new Verdict.Serve());
+                ClusterCaller caller =
+                        caller(config ->
+                                config.addresses(List.of(broker.address(), other.address()))
+                                        .patience(Duration.ofMillis(1)))) {
+            other.script(request ->
+                    request instanceof FindRaftLeader.Request
+                            ? FakeBroker.answer(ErrorCode.LEADER_NOT_AVAILABLE, "no controller")
+                            : new Verdict.Serve());
             assertThat(caller.await(caller.slow(CREATE)).topic()).isEqualTo("new");
             assertThat(broker.received(CreateTopic.Request.class)).isEmpty();
             assertThat(other.received(CreateTopic.Request.class)).hasSize(1);

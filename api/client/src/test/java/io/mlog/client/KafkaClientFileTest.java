@@ -53,15 +53,34 @@ final class KafkaClientFileTest {
 
     @Test
     void aLinkGetsOnlyTheSecurityPropertiesOfEitherKindOfFile() throws IOException {
-        for (String lines : List.of(
-                PLAIN + "sasl.jaas.config=M required username=ann password=a;~interceptor.classes=C",
-                "login=ann~password=a~mechanism=plain")) {
+        for (String lines :
+                List.of(
+                        PLAIN
+                                + "sasl.jaas.config=M required username=ann password=a;~interceptor.classes=C",
+                        "login=ann~password=a~mechanism=plain")) {
             assertThat(read(lines).linkProperties())
-                    .isEqualTo(Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", "sasl.username", "ann", "sasl.password", "a"));
+                    .isEqualTo(
+                            Map.of(
+                                    "security.protocol",
+                                    "SASL_PLAINTEXT",
+                                    "sasl.mechanism",
+                                    "PLAIN",
+                                    "sasl.username",
+                                    "ann",
+                                    "sasl.password",
+                                    "a"));
         }
-        assertThat(read("security.protocol=SSL~ssl.endpoint.identification.algorithm=").linkProperties())
-                .isEqualTo(Map.of("security.protocol", "SSL", "ssl.endpoint.identification.algorithm", ""));
-        assertThatThrownBy(read(PLAIN)::linkProperties).hasMessageContaining("a user and a password");
+        assertThat(
+                        read("security.protocol=SSL~ssl.endpoint.identification.algorithm=")
+                                .linkProperties())
+                .isEqualTo(
+                        Map.of(
+                                "security.protocol",
+                                "SSL",
+                                "ssl.endpoint.identification.algorithm",
+                                ""));
+        assertThatThrownBy(read(PLAIN)::linkProperties)
+                .hasMessageContaining("a user and a password");
     }
 
     @Test

@@ -14,12 +14,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A link loads Kafka's client and its SASL classes by name, and keeps a key on the broker's disk. */
+/**
+ * A link loads Kafka's client and its SASL classes by name, and keeps a key on the broker's disk.
+ */
 @Timeout(180)
 class PackedLinkTest {
     @Test
     void aLinkWithTlsAndScramCopiesAcrossARestart() throws Exception {
-        try (MlogBroker source = MlogBroker.with().tls().user("link", "secret").topic("orders").start();
+        try (MlogBroker source =
+                        MlogBroker.with().tls().user("link", "secret").topic("orders").start();
                 MlogBroker target = MlogBroker.start()) {
             try (AdminClient admin = connect(target.bootstrapServers())) {
                 admin.links().create(request(source, false));
@@ -27,7 +30,8 @@ class PackedLinkTest {
             target.restart();
             new Clients(source.clientSettings()).send("orders", "two apples");
 
-            assertThat(new Clients(target).readWithoutGroup("orders")).containsExactly("two apples");
+            assertThat(new Clients(target).readWithoutGroup("orders"))
+                    .containsExactly("two apples");
         }
     }
 
@@ -36,8 +40,12 @@ class PackedLinkTest {
         try (MlogBroker source = MlogBroker.with().tls().user("link", "secret").start();
                 MlogCluster target = MlogBroker.with().startCluster(2);
                 AdminClient admin = connect(target.bootstrapServers())) {
-            assertThat(admin.links().create(request(source, true)).problems()).singleElement().asString().contains("cluster-key");
-            assertThatThrownBy(() -> admin.links().create(request(source, false))).hasMessageContaining("cluster-key");
+            assertThat(admin.links().create(request(source, true)).problems())
+                    .singleElement()
+                    .asString()
+                    .contains("cluster-key");
+            assertThatThrownBy(() -> admin.links().create(request(source, false)))
+                    .hasMessageContaining("cluster-key");
             assertThat(admin.links().list()).isEmpty();
         }
     }
@@ -46,10 +54,29 @@ class PackedLinkTest {
         return AdminClient.connect(ConnectionConfig.builder().addresses(addresses).build());
     }
 
-    private static CreateLink.Request request(MlogBroker source, boolean dryRun) throws IOException {
+    private static CreateLink.Request request(MlogBroker source, boolean dryRun)
+            throws IOException {
         Path ca = Path.of(String.valueOf(source.clientSettings().get("ssl.truststore.location")));
-        Map<String, String> properties = Map.of("security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-256",
-                "sasl.username", "link", "sasl.password", "secret", "ssl.truststore.certificates", Files.readString(ca));
-        return new CreateLink.Request("old", List.of(source.bootstrapServers()), properties, List.of(), List.of(), 0, false, dryRun);
+        Map<String, String> properties =
+                Map.of(
+                        "security.protocol",
+                        "SASL_SSL",
+                        "sasl.mechanism",
+                        "SCRAM-SHA-256",
+                        "sasl.username",
+                        "link",
+                        "sasl.password",
+                        "secret",
+                        "ssl.truststore.certificates",
+                        Files.readString(ca));
+        return new CreateLink.Request(
+                "old",
+                List.of(source.bootstrapServers()),
+                properties,
+                List.of(),
+                List.of(),
+                0,
+                false,
+                dryRun);
     }
 }

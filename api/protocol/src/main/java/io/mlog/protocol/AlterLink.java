@@ -18,9 +18,16 @@ public final class AlterLink {
      * @param exclude one empty pattern removes all exclusions
      * @param resume also restarts the stopped partitions
      */
-    public record Request(String name, @OmitDefault List<String> from, @OmitDefault Map<String, String> properties,
-            @OmitDefault List<String> topics, @OmitDefault List<String> exclude,
-            OptionalLong limitBytesPerSecond, @OmitDefault boolean pause, @OmitDefault boolean resume, @OmitDefault boolean dryRun)
+    public record Request(
+            String name,
+            @OmitDefault List<String> from,
+            @OmitDefault Map<String, String> properties,
+            @OmitDefault List<String> topics,
+            @OmitDefault List<String> exclude,
+            OptionalLong limitBytesPerSecond,
+            @OmitDefault boolean pause,
+            @OmitDefault boolean resume,
+            @OmitDefault boolean dryRun)
             implements RpcRequest<Response> {
         public Request {
             from = List.copyOf(from);
@@ -31,7 +38,16 @@ public final class AlterLink {
 
         /** A request that only pauses or resumes the link. */
         public static Request pausing(String name, boolean paused, boolean dryRun) {
-            return new Request(name, List.of(), Map.of(), List.of(), List.of(), OptionalLong.empty(), paused, !paused, dryRun);
+            return new Request(
+                    name,
+                    List.of(),
+                    Map.of(),
+                    List.of(),
+                    List.of(),
+                    OptionalLong.empty(),
+                    paused,
+                    !paused,
+                    dryRun);
         }
 
         @Override

@@ -22,10 +22,16 @@ public final class CreateLink {
      * @param acceptUnenforcedAcls whether to copy from a source that enforces ACLs although this
      *     cluster does not
      */
-    public record Request(String name, List<String> from, @OmitDefault Map<String, String> properties,
-            @OmitDefault List<String> topics, @OmitDefault List<String> exclude,
-            @OmitDefault long limitBytesPerSecond, @OmitDefault boolean acceptUnenforcedAcls,
-            @OmitDefault boolean dryRun) implements RpcRequest<Response> {
+    public record Request(
+            String name,
+            List<String> from,
+            @OmitDefault Map<String, String> properties,
+            @OmitDefault List<String> topics,
+            @OmitDefault List<String> exclude,
+            @OmitDefault long limitBytesPerSecond,
+            @OmitDefault boolean acceptUnenforcedAcls,
+            @OmitDefault boolean dryRun)
+            implements RpcRequest<Response> {
         public Request {
             from = List.copyOf(from);
             properties = Map.copyOf(properties);
@@ -54,9 +60,14 @@ public final class CreateLink {
      * @param unenforcedAcls whether the link requires {@code acceptUnenforcedAcls}
      * @param existed whether the same link existed before the request
      */
-    public record Response(String sourceClusterId, List<String> summary, @OmitDefault List<String> problems,
-            @OmitDefault List<String> warnings, @OmitDefault boolean unenforcedAcls,
-            @OmitDefault boolean existed) implements RpcResponse {
+    public record Response(
+            String sourceClusterId,
+            List<String> summary,
+            @OmitDefault List<String> problems,
+            @OmitDefault List<String> warnings,
+            @OmitDefault boolean unenforcedAcls,
+            @OmitDefault boolean existed)
+            implements RpcResponse {
         public Response {
             summary = List.copyOf(summary);
             problems = List.copyOf(problems);

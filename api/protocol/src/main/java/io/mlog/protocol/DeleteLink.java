@@ -15,7 +15,8 @@ public final class DeleteLink {
      * @param deleteTopics whether to delete the local topics that still follow the source.
      *     Otherwise such topics fail the request.
      */
-    public record Request(String name, @OmitDefault boolean deleteTopics, @OmitDefault boolean dryRun)
+    public record Request(
+            String name, @OmitDefault boolean deleteTopics, @OmitDefault boolean dryRun)
             implements RpcRequest<Response> {
         @Override
         public Class<Response> responseType() {

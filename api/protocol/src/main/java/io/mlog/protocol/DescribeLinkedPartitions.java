@@ -36,7 +36,8 @@ public final class DescribeLinkedPartitions {
      * @param bytesPerSecond copied during the last seconds
      * @param catchUpPerSecond the offsets by which the lag shrinks; negative if it grows
      * @param promotionOffset during a failover, the offset after the committed gap; otherwise -1
-     * @param copiedEndOffset the log end offset without the markers and the gap of a running failover
+     * @param copiedEndOffset the log end offset without the markers and the gap of a running
+     *     failover
      * @param error why the partition is not being copied, while the leader retries
      */
     public record Partition(

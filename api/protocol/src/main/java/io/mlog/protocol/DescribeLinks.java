@@ -55,8 +55,8 @@ public final class DescribeLinks {
     /**
      * One topic of a link.
      *
-     * @param state {@code following}, {@code stopped}, {@code promoting}, {@code promoted},
-     *     {@code fenced} during a rollback, or {@code rolled-back}
+     * @param state {@code following}, {@code stopped}, {@code promoting}, {@code promoted}, {@code
+     *     fenced} during a rollback, or {@code rolled-back}
      */
     public record Topic(String name, String state, int partitions, Progress progress) {}
 

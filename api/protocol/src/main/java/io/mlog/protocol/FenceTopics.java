@@ -15,7 +15,8 @@ public final class FenceTopics {
      * @param clusterId of the receiver; linked clusters have the same topic IDs
      * @param forCluster the ID of the cluster that takes over
      */
-    public record Request(String clusterId, String forCluster, List<String> topicIds) implements RpcRequest<Response> {
+    public record Request(String clusterId, String forCluster, List<String> topicIds)
+            implements RpcRequest<Response> {
         public Request {
             topicIds = List.copyOf(topicIds);
         }

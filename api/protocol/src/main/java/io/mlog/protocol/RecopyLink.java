@@ -15,7 +15,8 @@ public final class RecopyLink {
      *
      * @param topics regular expressions for whole topic names; empty for all topics
      */
-    public record Request(String name, @OmitDefault List<String> topics, @OmitDefault boolean dryRun)
+    public record Request(
+            String name, @OmitDefault List<String> topics, @OmitDefault boolean dryRun)
             implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);

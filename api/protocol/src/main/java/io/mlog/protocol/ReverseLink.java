@@ -19,8 +19,14 @@ public final class ReverseLink {
      * @param sourceClusterId of the sender
      * @param connection to the sender; empty to keep that of the existing reverse link
      */
-    public record Request(String clusterId, String sourceClusterId, Optional<Connection> connection,
-            @OmitDefault List<Topic> topics, @OmitDefault boolean delete, @OmitDefault boolean dryRun) implements RpcRequest<Response> {
+    public record Request(
+            String clusterId,
+            String sourceClusterId,
+            Optional<Connection> connection,
+            @OmitDefault List<Topic> topics,
+            @OmitDefault boolean delete,
+            @OmitDefault boolean dryRun)
+            implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
         }
@@ -32,7 +38,8 @@ public final class ReverseLink {
     }
 
     /** Bootstrap addresses, and TLS and SASL properties as in {@link CreateLink}. */
-    public record Connection(@OmitDefault List<String> from, @OmitDefault Map<String, String> properties) {
+    public record Connection(
+            @OmitDefault List<String> from, @OmitDefault Map<String, String> properties) {
         public Connection {
             from = List.copyOf(from);
             properties = Map.copyOf(properties);
@@ -45,8 +52,14 @@ public final class ReverseLink {
         }
     }
 
-    /** A topic of both clusters, with its partition count and highest leader epoch on the sender. */
-    public record Topic(String topicId, int partitions, int leaderEpoch, @OmitDefault List<Truncation> truncations) {
+    /**
+     * A topic of both clusters, with its partition count and highest leader epoch on the sender.
+     */
+    public record Topic(
+            String topicId,
+            int partitions,
+            int leaderEpoch,
+            @OmitDefault List<Truncation> truncations) {
         public Topic {
             truncations = List.copyOf(truncations);
         }
@@ -62,8 +75,13 @@ public final class ReverseLink {
      * @param promoted the names of the topics that are writable again
      * @param stalled by topic name, why a following topic is not being copied
      */
-    public record Response(String name, @OmitDefault List<String> following, @OmitDefault List<String> promoted,
-            @OmitDefault Map<String, String> stalled, @OmitDefault List<String> warnings) implements RpcResponse {
+    public record Response(
+            String name,
+            @OmitDefault List<String> following,
+            @OmitDefault List<String> promoted,
+            @OmitDefault Map<String, String> stalled,
+            @OmitDefault List<String> warnings)
+            implements RpcResponse {
         public Response {
             following = List.copyOf(following);
             promoted = List.copyOf(promoted);

@@ -114,13 +114,20 @@ public final class SwitchLink {
         }
 
         /** A request with the default for {@code reverse}. */
-        public Request(String name, Kind kind, Action action, List<String> topics, boolean noFence, OptionalLong timeoutMs) {
+        public Request(
+                String name,
+                Kind kind,
+                Action action,
+                List<String> topics,
+                boolean noFence,
+                OptionalLong timeoutMs) {
             this(name, kind, action, topics, noFence, timeoutMs, Optional.empty());
         }
 
         /** The same rollback with that connection from the source to this cluster. */
         public Request withReverse(ReverseLink.Connection connection) {
-            return new Request(name, kind, action, topics, noFence, timeoutMs, Optional.of(connection));
+            return new Request(
+                    name, kind, action, topics, noFence, timeoutMs, Optional.of(connection));
         }
 
         /** The same switch with another action and other topics. */

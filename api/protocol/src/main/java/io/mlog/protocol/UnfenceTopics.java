@@ -16,7 +16,11 @@ public final class UnfenceTopics {
      *
      * @param topics names; empty for all fenced topics
      */
-    public record Request(@OmitDefault List<String> topics, Optional<String> forCluster, @OmitDefault boolean dryRun) implements RpcRequest<Response> {
+    public record Request(
+            @OmitDefault List<String> topics,
+            Optional<String> forCluster,
+            @OmitDefault boolean dryRun)
+            implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
         }

@@ -15,7 +15,8 @@ public final class VerifyLink {
      *
      * @param topics regular expressions for whole topic names; empty for all topics of the link
      */
-    public record Request(String link, @OmitDefault List<String> topics, Optional<String> cursor) implements RpcRequest<Response> {
+    public record Request(String link, @OmitDefault List<String> topics, Optional<String> cursor)
+            implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
         }
@@ -34,8 +35,15 @@ public final class VerifyLink {
      * @param differences a sentence for each partition, topic or group that differs
      * @param notes sentences about what was skipped, or differs as expected
      */
-    public record Response(int partitions, long records, @OmitDefault long compacted, int groups,
-            @OmitDefault List<String> differences, @OmitDefault List<String> notes, Optional<String> cursor) implements RpcResponse {
+    public record Response(
+            int partitions,
+            long records,
+            @OmitDefault long compacted,
+            int groups,
+            @OmitDefault List<String> differences,
+            @OmitDefault List<String> notes,
+            Optional<String> cursor)
+            implements RpcResponse {
         public Response {
             differences = List.copyOf(differences);
             notes = List.copyOf(notes);

@@ -1,6 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.links.feature.Links;
 import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;
@@ -54,6 +53,7 @@ import io.mlog.features.shares.ShareGroups;
 import io.mlog.features.tiering.BrokerTiering;
 import io.mlog.features.transactions.BrokerTransactions;
 import io.mlog.inspection.NodeFindings;
+import io.mlog.links.feature.Links;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;

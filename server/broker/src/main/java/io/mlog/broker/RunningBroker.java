@@ -1,6 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.rpc.LinkService;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.net.KafkaService;
 import io.mlog.config.NetworkConfig;
@@ -11,6 +10,7 @@ import io.mlog.kafka.api.KafkaReply;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.rpc.JsonRpc;
+import io.mlog.rpc.LinkService;
 import io.mlog.rpc.RpcLimits;
 import io.mlog.services.HttpRoutes;
 import io.mlog.services.MemoryBudget;

@@ -33,14 +33,16 @@ final class DivergingFetchTest {
 
     @ParameterizedTest
     @CsvSource({"3, 1, 1, 2", "9, 1, 1, 2", "2, 2, 1, 2", "4, 3, 3, 3", "1, 0, 0, 0"})
-    void theDivergingEpochIsReturnedAtOnceToEveryFetch(long offset, int lastEpoch, int epoch, long end) throws Exception {
+    void theDivergingEpochIsReturnedAtOnceToEveryFetch(
+            long offset, int lastEpoch, int epoch, long end) throws Exception {
         for (Kind kind : Kind.values()) {
             FetchingConsumer consumer = consumer(kind, offset, lastEpoch);
             consumer.fetch();
             PartitionData entry = fetch(consumer);
 
             assertThat(entry.errorCode()).isZero();
-            assertThat(entry.divergingEpoch()).isEqualTo(new EpochEndOffset().setEpoch(epoch).setEndOffset(end));
+            assertThat(entry.divergingEpoch())
+                    .isEqualTo(new EpochEndOffset().setEpoch(epoch).setEndOffset(end));
             assertThat(entry.records().sizeInBytes()).isZero();
         }
     }
@@ -56,7 +58,8 @@ final class DivergingFetchTest {
 
     @Test
     void anEpochAfterTheLeadersIsOutOfRange() throws Exception {
-        assertThat(fetch(consumer(Kind.SESSION, 2, 4)).errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+        assertThat(fetch(consumer(Kind.SESSION, 2, 4)).errorCode())
+                .isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
     }
 
     private FetchingConsumer consumer(Kind kind, long offset, int lastEpoch) {

@@ -19,14 +19,18 @@ public final class LinkSteps {
      * REQUEST_TIMED_OUT, the steps may still take effect.
      */
     public static void commit(MetadataLog log, List<? extends LinkStep> steps) {
-        if (!steps.isEmpty() && await(log.submit(new MetadataCommand.ChangeLink(steps))) instanceof CommandResult.Refused refused) {
+        if (!steps.isEmpty()
+                && await(log.submit(new MetadataCommand.ChangeLink(steps)))
+                        instanceof CommandResult.Refused refused) {
             throw refused.toException();
         }
     }
 
     /** Fails as {@link #commit} would, but changes nothing. */
     public static void check(MetadataLog log, List<? extends LinkStep> steps) {
-        if (MetadataMachine.preview(log.image(), new MetadataCommand.ChangeLink(steps), log.admission()) instanceof CommandResult.Refused refused) {
+        if (MetadataMachine.preview(
+                        log.image(), new MetadataCommand.ChangeLink(steps), log.admission())
+                instanceof CommandResult.Refused refused) {
             throw refused.toException();
         }
     }

@@ -288,11 +288,12 @@ final class LinkedLeader {
 
     /** Runs {@code step} with the lock, if this leadership lasts until then. Any thread. */
     private void later(Runnable step) {
-        Runnable ifLeading = () -> {
-            if (replica.stopped() == null && replica.role() == leader) {
-                step.run();
-            }
-        };
+        Runnable ifLeading =
+                () -> {
+                    if (replica.stopped() == null && replica.role() == leader) {
+                        step.run();
+                    }
+                };
         replica.context().timer().after(RETRY_MS, () -> replica.locked(ifLeading));
     }
 }

@@ -58,14 +58,15 @@ public final class LinkedLog {
     }
 
     /**
-     * As {@link #append}, for the offsets from the log end to {@code endOffset}, at which the source
-     * has no records.
+     * As {@link #append}, for the offsets from the log end to {@code endOffset}, at which the
+     * source has no records.
      *
      * @param epoch the source's leader epoch at all of these offsets
      */
     public boolean appendGap(LinkPosition expected, long endOffset, int epoch) {
         long offset = expected.logEndOffset();
-        if (endOffset < offset || endOffset - offset > (long) MOST_GAP_BATCHES * Integer.MAX_VALUE) {
+        if (endOffset < offset
+                || endOffset - offset > (long) MOST_GAP_BATCHES * Integer.MAX_VALUE) {
             throw invalid("the log cannot skip from offset %d to %d".formatted(offset, endOffset));
         }
         int count = (int) ((endOffset - offset + Integer.MAX_VALUE - 1) / Integer.MAX_VALUE);
@@ -111,7 +112,9 @@ public final class LinkedLog {
         }
         return asLeader(LinkedLeader::untruncated)
                 .filter(brokers -> !brokers.isEmpty())
-                .map("the truncation waits for brokers %s; start them, or reassign their replicas"::formatted);
+                .map(
+                        "the truncation waits for brokers %s; start them, or reassign their replicas"
+                                ::formatted);
     }
 
     private MlogException invalid(String problem) {

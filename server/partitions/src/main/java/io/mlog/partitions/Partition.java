@@ -160,7 +160,8 @@ public final class Partition implements FetchTarget {
         replica.allInSync(view.isr().size() == view.replicas().size());
         replica.countedOn(view.countsOn(replica.context().self().brokerId()));
         replica.link(view.link());
-        // No leader here has admitted a source's producers, so the budget must be able to shed them.
+        // No leader here has admitted a source's producers, so the budget must be able to shed
+        // them.
         replica.producers()
                 .inSync(
                         view.isr().contains(replica.context().self().brokerId())
@@ -195,7 +196,8 @@ public final class Partition implements FetchTarget {
             replica.become(leader);
             if (view.link() instanceof LinkView.Promoting) {
                 leader.linked().promote();
-            } else if (view.link() instanceof LinkView.Writable writable && writable.firstEpoch() > 0) {
+            } else if (view.link() instanceof LinkView.Writable writable
+                    && writable.firstEpoch() > 0) {
                 leader.linked().abortCopiedTransactions(writable.firstEpoch());
             }
         }

@@ -278,7 +278,11 @@ public final class PartitionMaintenance implements FlushTarget {
             return how.isPresent() && mayChangeLog()
                     ? replica.log()
                             .compaction(
-                                    how.get().keepingTombstonesFrom(knowsLink() ? replica.link().rollbackOffset() : 0),
+                                    how.get()
+                                            .keepingTombstonesFrom(
+                                                    knowsLink()
+                                                            ? replica.link().rollbackOffset()
+                                                            : 0),
                                     replica.nowMs(),
                                     replica.tiered().compactableEnd(),
                                     replica.allInSync())

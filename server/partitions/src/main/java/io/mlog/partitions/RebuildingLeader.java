@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * The role of an elected replica whose log is behind the remote store (R14). It serves nothing, and
  * replaces its log by the end of the remote log, or by all of a backup. It then asks for the next
  * leader epoch, in which it leads. A truncation for a cluster link takes the same steps (R16).
- * Guarded by the partition's lock, which is not held while the log
- * changes.
+ * Guarded by the partition's lock, which is not held while the log changes.
  */
 final class RebuildingLeader implements Role {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);

@@ -89,7 +89,8 @@ public final class ReplayedProducers implements ProducerState {
 
     @Override
     public void copied(ByteBuffer batches, int at) {
-        if (!states.isInSync() || BatchHeader.producerId(batches, at) == BatchHeader.NO_PRODUCER_ID) {
+        if (!states.isInSync()
+                || BatchHeader.producerId(batches, at) == BatchHeader.NO_PRODUCER_ID) {
             replay(batches, at);
         } else {
             add(states, batches, at, clock.millis(), Arrival.LIVE);

@@ -200,7 +200,8 @@ final class ReplicaReader implements FetchSource {
      *
      * @param end the log end, read before the epochs so that they cover it without the lock
      */
-    private @Nullable PartitionFetched divergence(PartitionFetch wanted, int leaderEpoch, long end) {
+    private @Nullable PartitionFetched divergence(
+            PartitionFetch wanted, int leaderEpoch, long end) {
         int last = wanted.lastFetchedEpoch();
         OffsetAndEpoch own =
                 EpochEnd.onLeader(

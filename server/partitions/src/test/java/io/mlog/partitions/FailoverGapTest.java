@@ -38,8 +38,10 @@ final class FailoverGapTest extends LinkedReplicas {
         assertThat(position(leader).promotionOffset()).isEqualTo(LinkPosition.NOT_PROMOTED);
 
         assertPromotes(leader);
-        assertThat(leader.partition.log().endOffsetOfEpoch(epoch - 1)).isEqualTo(new OffsetAndEpoch(COPIED_END, 5));
-        assertThat(leader.partition.tiered().remote().gaps()).containsExactly(new OffsetGap(END - RemoteLog.GAP_OFFSETS, END));
+        assertThat(leader.partition.log().endOffsetOfEpoch(epoch - 1))
+                .isEqualTo(new OffsetAndEpoch(COPIED_END, 5));
+        assertThat(leader.partition.tiered().remote().gaps())
+                .containsExactly(new OffsetGap(END - RemoteLog.GAP_OFFSETS, END));
     }
 
     @ParameterizedTest
@@ -48,7 +50,9 @@ final class FailoverGapTest extends LinkedReplicas {
         elect(leader, promoting);
         for (int i = 0; i < replicatedBatches; i++) {
             ByteBuffer next = batches(leader, second.logEnd());
-            second.partition.received(second.position(), data(COPIED_END, next.limit(BatchHeader.sizeBytes(next, 0))));
+            second.partition.received(
+                    second.position(),
+                    data(COPIED_END, next.limit(BatchHeader.sizeBytes(next, 0))));
             second.flush();
         }
         elect(second, promoting);
@@ -69,7 +73,9 @@ final class FailoverGapTest extends LinkedReplicas {
 
     @Test
     void theGapOfAnEarlierFailoverDoesNotCount() {
-        leader.partition.linked().appendGap(position(leader), COPIED_END + RemoteLog.GAP_OFFSETS, 6);
+        leader.partition
+                .linked()
+                .appendGap(position(leader), COPIED_END + RemoteLog.GAP_OFFSETS, 6);
         elect(leader, promoting);
 
         assertThat(leader.logEnd()).isEqualTo(END + RemoteLog.GAP_OFFSETS);

@@ -82,7 +82,8 @@ final class LinkTruncationTest extends LinkedReplicas {
         elect(leader, AT_DIVERGENCE);
         tier.work();
         assertThat(leader.logEnd()).isEqualTo(4);
-        assertThat(leader.partition.linked().truncationProblem().orElseThrow()).contains("cannot be truncated for link 'old'");
+        assertThat(leader.partition.linked().truncationProblem().orElseThrow())
+                .contains("cannot be truncated for link 'old'");
 
         leader.disk.faults().capacityBytes(Long.MAX_VALUE);
         time.pass(1000);
@@ -111,7 +112,8 @@ final class LinkTruncationTest extends LinkedReplicas {
         truncate(leader, new LinkView.Truncating("old", 0, Long.MAX_VALUE), 1, 2);
         second.catchUpWith(leader);
         assertThat(isFinished()).isFalse();
-        assertThat(leader.partition.linked().truncationProblem().orElseThrow()).contains("brokers [3]");
+        assertThat(leader.partition.linked().truncationProblem().orElseThrow())
+                .contains("brokers [3]");
 
         third.catchUpWith(leader);
         assertThat(isFinished()).isTrue();
@@ -127,7 +129,8 @@ final class LinkTruncationTest extends LinkedReplicas {
     private void truncate(Node elected, LinkView truncation, Integer... isr) {
         elect(elected, truncation, List.of(isr));
         tier.work();
-        assertThat(tier.changes.getLast()).isEqualTo(new RemoteChange.Rebuilt(elected.partition.tiered().id(), epoch));
+        assertThat(tier.changes.getLast())
+                .isEqualTo(new RemoteChange.Rebuilt(elected.partition.tiered().id(), epoch));
         elect(elected, truncation, List.of(isr));
         assertThat(position(elected).copying()).isFalse();
     }

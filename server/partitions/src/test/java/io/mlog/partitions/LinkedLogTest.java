@@ -42,7 +42,8 @@ final class LinkedLogTest extends LinkedReplicas {
             assertThat(batches(each, 0)).isEqualTo(batches(source, 0));
             assertThat(CommittedReader.readCommitted(each)).containsExactly("committed");
         }
-        assertThat(position(leader)).isEqualTo(new LinkPosition(epoch, 0, 5, 6, 5, 4, true, true, -1, 5));
+        assertThat(position(leader))
+                .isEqualTo(new LinkPosition(epoch, 0, 5, 6, 5, 4, true, true, -1, 5));
         assertThat(second.partition.linked().position()).isEmpty();
     }
 
@@ -98,7 +99,8 @@ final class LinkedLogTest extends LinkedReplicas {
 
         assertThat(leader.hw()).isEqualTo(end);
         assertThat(second.logEnd()).isEqualTo(end);
-        assertThat(leader.partition.tiered().remote().gaps()).containsExactly(new OffsetGap(0, end));
+        assertThat(leader.partition.tiered().remote().gaps())
+                .containsExactly(new OffsetGap(0, end));
         assertThatThrownBy(() -> linked.appendGap(position(leader), Long.MAX_VALUE, 3))
                 .hasMessageContaining("cannot skip");
     }
@@ -114,7 +116,10 @@ final class LinkedLogTest extends LinkedReplicas {
         copy();
         leader.flush();
 
-        assertThat(leader.fetched).singleElement().extracting(PartitionFetched::error).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(leader.fetched)
+                .singleElement()
+                .extracting(PartitionFetched::error)
+                .isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
         for (Node each : replicas) {
             assertThat(each.partition.log().durableLogStartOffset()).isEqualTo(3);
             assertThat(each.hw()).isEqualTo(4);
@@ -123,7 +128,9 @@ final class LinkedLogTest extends LinkedReplicas {
 
     @Test
     void retentionDeletesNothingUntilThePromotion() {
-        leader.partition.update(new PartitionSettings(TestSettings.of(Map.of("retention.ms", "1000"))), leader.config);
+        leader.partition.update(
+                new PartitionSettings(TestSettings.of(Map.of("retention.ms", "1000"))),
+                leader.config);
         produce(source, "a");
         copy();
         time.pass(2000);
@@ -164,13 +171,18 @@ final class LinkedLogTest extends LinkedReplicas {
     @Test
     void anEmptiedMarkerCanBeCopiedReadAndCompacted() {
         ByteBuffer emptied = new MarkerBatch(9, (short) 0, true, 0).encode(time.millis());
-        emptied.limit(BatchHeader.SIZE).putInt(8, BatchHeader.SIZE - BatchHeader.LOG_OVERHEAD).putInt(57, 0);
+        emptied.limit(BatchHeader.SIZE)
+                .putInt(8, BatchHeader.SIZE - BatchHeader.LOG_OVERHEAD)
+                .putInt(57, 0);
         CRC32C checksum = new CRC32C();
         checksum.update(emptied.duplicate().position(21));
         BatchHeader.assign(emptied.putInt(17, (int) checksum.getValue()), 0, 0, 5);
         linked.append(position(leader), emptied);
         produce(source, "replaced by the marker");
-        new Transactor(1, TransactionVersion.V2).write(source, "k1").write(source, "k2").commit(source);
+        new Transactor(1, TransactionVersion.V2)
+                .write(source, "k1")
+                .write(source, "k2")
+                .commit(source);
         copy();
         leader.compact();
 

@@ -30,7 +30,16 @@ abstract class LinkedReplicas extends ThreeReplicas {
     final void elect(Node next, LinkView link, List<Integer> isr) {
         epoch++;
         PartitionView view =
-                new PartitionView(next.id, epoch, epoch, List.of(1, 2, 3), isr, List.of(), 2, Map.of(1, 10L, 2, 20L, 3, 30L), link);
+                new PartitionView(
+                        next.id,
+                        epoch,
+                        epoch,
+                        List.of(1, 2, 3),
+                        isr,
+                        List.of(),
+                        2,
+                        Map.of(1, 10L, 2, 20L, 3, 30L),
+                        link);
         replicas.forEach(each -> each.partition.apply(view));
     }
 

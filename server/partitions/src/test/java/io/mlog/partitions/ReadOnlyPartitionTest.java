@@ -21,7 +21,11 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
     private static final LinkView FENCED = new LinkView.Fenced("the source of link 'old'", 0);
 
     static List<LinkView> states() {
-        return List.of(FOLLOWING, FENCED, new LinkView.Promoting("old", 1_000_000), new LinkView.Truncating("old", 0, 0));
+        return List.of(
+                FOLLOWING,
+                FENCED,
+                new LinkView.Promoting("old", 1_000_000),
+                new LinkView.Truncating("old", 0, 0));
     }
 
     @ParameterizedTest
@@ -37,12 +41,18 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
         leader.produce(Acks.ALL, PartitionFixture.batch(7, 0, 0, "idempotent"));
         new Transactor(8, TransactionVersion.V2).send(leader, "transactional");
 
-        assertThat(leader.produced).hasSize(5).allSatisfy(each -> {
-            assertThat(each.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
-            assertThat(each.message()).contains("read-only", "link 'old'");
-        });
+        assertThat(leader.produced)
+                .hasSize(5)
+                .allSatisfy(each -> {
+                    assertThat(each.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+                    assertThat(each.message()).contains("read-only", "link 'old'");
+                });
         assertThat(leader.questions).isEmpty();
-        assertThatThrownBy(() -> leader.partition.writer().appendAt(end, PartitionFixture.batch("schema"), 1000).getNow(null))
+        assertThatThrownBy(() ->
+                        leader.partition
+                                .writer()
+                                .appendAt(end, PartitionFixture.batch("schema"), 1000)
+                                .getNow(null))
                 .hasMessageContaining("link 'old'");
         assertThat(leader.deleteBefore(-1).exceptionNow()).hasMessageContaining("link 'old'");
         assertThat(leader.logEnd()).isEqualTo(end);
@@ -131,12 +141,24 @@ final class ReadOnlyPartitionTest extends LinkedReplicas {
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "a"));
         leader.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 1, "b"));
 
-        assertThat(leader.produced).extracting(PartitionProduced::error)
+        assertThat(leader.produced)
+                .extracting(PartitionProduced::error)
                 .containsExactly(ErrorCode.NONE, ErrorCode.NONE, ErrorCode.NOT_ENOUGH_REPLICAS);
         assertThat(leader.log()).containsExactly("0=a");
     }
 
     private CompletableFuture<Void> abort(long producerId) {
-        return leader.partition.writer().mark(new MarkerCommand(Node.ORDERS, producerId, (short) 0, false, 0, false, MarkerCommand.NO_SERIAL), 5000);
+        return leader.partition
+                .writer()
+                .mark(
+                        new MarkerCommand(
+                                Node.ORDERS,
+                                producerId,
+                                (short) 0,
+                                false,
+                                0,
+                                false,
+                                MarkerCommand.NO_SERIAL),
+                        5000);
     }
 }

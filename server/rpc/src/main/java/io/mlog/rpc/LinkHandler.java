@@ -18,17 +18,58 @@ import io.mlog.services.Services;
 record LinkHandler(Services services, LinkService links) {
 
     void addTo(RequestHandlers requests) {
-        requests.on(AlterLink.Request.class, (request, call) -> change(request, call, request.dryRun(), action(request), request.name()));
-        requests.on(CreateLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "create", request.name()));
-        requests.on(DeleteLink.Request.class, (request, call) -> change(request, call, request.dryRun(), request.deleteTopics() ? "delete with topics" : "delete", request.name()));
-        requests.on(RecopyLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "recopy", request.name()));
+        requests.on(
+                AlterLink.Request.class,
+                (request, call) ->
+                        change(request, call, request.dryRun(), action(request), request.name()));
+        requests.on(
+                CreateLink.Request.class,
+                (request, call) ->
+                        change(request, call, request.dryRun(), "create", request.name()));
+        requests.on(
+                DeleteLink.Request.class,
+                (request, call) ->
+                        change(
+                                request,
+                                call,
+                                request.dryRun(),
+                                request.deleteTopics() ? "delete with topics" : "delete",
+                                request.name()));
+        requests.on(
+                RecopyLink.Request.class,
+                (request, call) ->
+                        change(request, call, request.dryRun(), "recopy", request.name()));
         requests.on(VerifyLink.Request.class, this::read);
         requests.on(DescribeLinks.Request.class, this::read);
         requests.on(DescribeLinkedPartitions.Request.class, this::onThisBroker);
         requests.on(SwitchLink.Request.class, this::move);
-        requests.on(FenceTopics.Request.class, (request, call) -> change(request, call, false, "fence topics for", "of cluster " + request.forCluster()));
-        requests.on(UnfenceTopics.Request.class, (request, call) -> change(request, call, request.dryRun(), "unfence topics for", "of cluster " + request.forCluster().orElse("*")));
-        requests.on(ReverseLink.Request.class, (request, call) -> change(request, call, request.dryRun(), "reverse", "of cluster " + request.sourceClusterId()));
+        requests.on(
+                FenceTopics.Request.class,
+                (request, call) ->
+                        change(
+                                request,
+                                call,
+                                false,
+                                "fence topics for",
+                                "of cluster " + request.forCluster()));
+        requests.on(
+                UnfenceTopics.Request.class,
+                (request, call) ->
+                        change(
+                                request,
+                                call,
+                                request.dryRun(),
+                                "unfence topics for",
+                                "of cluster " + request.forCluster().orElse("*")));
+        requests.on(
+                ReverseLink.Request.class,
+                (request, call) ->
+                        change(
+                                request,
+                                call,
+                                request.dryRun(),
+                                "reverse",
+                                "of cluster " + request.sourceClusterId()));
     }
 
     private void move(SwitchLink.Request request, Call call) {
@@ -56,7 +97,8 @@ record LinkHandler(Services services, LinkService links) {
         }
     }
 
-    private void change(RpcRequest<?> request, Call call, boolean dryRun, String action, String link) {
+    private void change(
+            RpcRequest<?> request, Call call, boolean dryRun, String action, String link) {
         if (dryRun) {
             read(request, call);
         } else if (!redirected(call)) {

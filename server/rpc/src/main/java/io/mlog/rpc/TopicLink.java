@@ -19,7 +19,8 @@ final class TopicLink {
     static Optional<DescribeTopic.Link> of(LinksImage links, TopicId id) {
         Optional<LinkedTopic> topic = links.topic(id);
         Optional<String> fence = links.fencedBy(id);
-        if (fence.isPresent() && topic.map(each -> each.state() == LinkState.PROMOTED).orElse(true)) {
+        if (fence.isPresent()
+                && topic.map(each -> each.state() == LinkState.PROMOTED).orElse(true)) {
             return Optional.of(
                     new DescribeTopic.Link(
                             Optional.empty(),
@@ -47,7 +48,9 @@ final class TopicLink {
                             .formatted(topic.failedOver() ? "failover" : "cutover", link.name());
             case FENCED ->
                     "The topic is read-only, because the rollback of link %s %s it to the source."
-                            .formatted(link.name(), topic.rolledBack() ? "has returned" : "is returning");
+                            .formatted(
+                                    link.name(),
+                                    topic.rolledBack() ? "has returned" : "is returning");
         };
     }
 

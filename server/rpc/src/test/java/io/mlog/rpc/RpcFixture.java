@@ -1,10 +1,10 @@
 package io.mlog.rpc;
 
-import io.mlog.fixtures.Unused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;

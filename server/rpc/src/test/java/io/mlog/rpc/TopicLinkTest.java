@@ -14,7 +14,17 @@ import org.junit.jupiter.api.Test;
 class TopicLinkTest {
     private static final TopicId ID = new TopicId(7, 7);
     private static final Link LINK =
-            new Link("old", "c-1", false, List.of(), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false);
+            new Link(
+                    "old",
+                    "c-1",
+                    false,
+                    List.of(),
+                    Map.of(),
+                    Link.Secrets.NONE,
+                    List.of(),
+                    List.of(),
+                    Link.UNLIMITED,
+                    false);
     private static final LinkedTopic FOLLOWING = LinkedTopic.following(ID, "old");
     private static final LinkedTopic PROMOTED = FOLLOWING.promotedAt(List.of(5L));
 
@@ -29,7 +39,8 @@ class TopicLinkTest {
         assertSays(FOLLOWING, false, "link old copies it");
         assertSays(FOLLOWING.withStopped(Map.of(0, stop)), false, "stopped copying 1 partition");
         assertSays(FOLLOWING.promoting(true, 9), false, "until the failover");
-        assertSays(FOLLOWING.promoting(true, 9).promotedAt(List.of(5L)), true, "since the failover");
+        assertSays(
+                FOLLOWING.promoting(true, 9).promotedAt(List.of(5L)), true, "since the failover");
         assertSays(PROMOTED, true, "since the cutover");
         assertSays(PROMOTED.fenced(false), false, "is returning it");
         assertSays(PROMOTED.fenced(true), false, "has returned it");
@@ -50,7 +61,16 @@ class TopicLinkTest {
     }
 
     private static DescribeTopic.Link describe(LinkedTopic topic, Map<TopicId, String> fences) {
-        return TopicLink.of(new LinksImage(Map.of("old", LINK), Map.of(ID, topic), Map.of(), Map.of(), fences, Map.of(), 0), ID)
+        return TopicLink.of(
+                        new LinksImage(
+                                Map.of("old", LINK),
+                                Map.of(ID, topic),
+                                Map.of(),
+                                Map.of(),
+                                fences,
+                                Map.of(),
+                                0),
+                        ID)
                 .orElseThrow();
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.tiering;
 
+import static io.mlog.tiering.TieredPartition.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.CommandResult;
@@ -24,8 +25,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-import static io.mlog.tiering.TieredPartition.TOPIC;
-
 /** The remote log of a topic that follows a cluster link. */
 final class LinkedTieringTest {
     private static final long HOUR_MS = 3_600_000;
@@ -42,7 +41,19 @@ final class LinkedTieringTest {
         broker.uploadAndDropLocally();
         assertThat(broker.partition.log().logStartOffset()).isEqualTo(2);
         broker.afterApply = this::followMetadata;
-        change(new LinkStep.Create(new Link("back", "other", true, List.of(new HostPort("127.0.0.1", 2)), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false)));
+        change(
+                new LinkStep.Create(
+                        new Link(
+                                "back",
+                                "other",
+                                true,
+                                List.of(new HostPort("127.0.0.1", 2)),
+                                Map.of(),
+                                Link.Secrets.NONE,
+                                List.of(),
+                                List.of(),
+                                Link.UNLIMITED,
+                                false)));
         change(new LinkStep.AdoptTopic("back", TOPIC, 7));
     }
 
@@ -141,12 +152,25 @@ final class LinkedTieringTest {
     }
 
     private void change(LinkStep step) {
-        assertThat(broker.apply(new MetadataCommand.ChangeLink(step))).isNotInstanceOf(CommandResult.Refused.class);
+        assertThat(broker.apply(new MetadataCommand.ChangeLink(step)))
+                .isNotInstanceOf(CommandResult.Refused.class);
     }
 
     private void followMetadata() {
         MetadataImage image = broker.image();
-        image.partition(TieredPartition.NAME).map(PartitionImage::leaderEpoch).ifPresent(epoch ->
-                broker.partition.apply(new PartitionView(1, epoch, epoch, List.of(1), List.of(1), List.of(), 1, Map.of(1, 10L), image.links().view(TOPIC, 0))));
+        image.partition(TieredPartition.NAME)
+                .map(PartitionImage::leaderEpoch)
+                .ifPresent(epoch ->
+                        broker.partition.apply(
+                                new PartitionView(
+                                        1,
+                                        epoch,
+                                        epoch,
+                                        List.of(1),
+                                        List.of(1),
+                                        List.of(),
+                                        1,
+                                        Map.of(1, 10L),
+                                        image.links().view(TOPIC, 0))));
     }
 }

@@ -74,9 +74,13 @@ final class BrokerTier {
 
     /** A broker without a remote store uses its tier only to record the gap of a failover. */
     static Tiering withoutStore(SimulatedQuorumMember seat) {
-        return new Tiering(new TieringSettings(false, 0, 0, 0, 0, "_schemas"), seat, seat.lifetime(), () -> {
-            throw new Violation("tiered storage starts on a broker without a remote store");
-        });
+        return new Tiering(
+                new TieringSettings(false, 0, 0, 0, 0, "_schemas"),
+                seat,
+                seat.lifetime(),
+                () -> {
+                    throw new Violation("tiered storage starts on a broker without a remote store");
+                });
     }
 
     void beginRetention() {

@@ -75,8 +75,17 @@ final class Cluster {
     /** The same with a topic that follows the source of a link. */
     void startLinked() {
         startBrokers();
-        LinkStep topic = new LinkStep.AddTopic(SimulatedLink.LINK.name(), Settings.TOPIC, Settings.TOPIC_ID, machines.settings().partitions(), configs(Settings.TOPIC_ID), 0);
-        decide(new MetadataCommand.ChangeLink(List.of(new LinkStep.Create(SimulatedLink.LINK), topic)));
+        LinkStep topic =
+                new LinkStep.AddTopic(
+                        SimulatedLink.LINK.name(),
+                        Settings.TOPIC,
+                        Settings.TOPIC_ID,
+                        machines.settings().partitions(),
+                        configs(Settings.TOPIC_ID),
+                        0);
+        decide(
+                new MetadataCommand.ChangeLink(
+                        List.of(new LinkStep.Create(SimulatedLink.LINK), topic)));
         until("all replicas are open", this::allOpen);
     }
 

@@ -108,7 +108,8 @@ final class CommittedRecords {
 
     /** A link has committed the offsets up to {@code endOffset}; see {@link CopiedRecords}. */
     void copied(long endOffset, int leaderEpoch) {
-        committed.add(new Batch(end(), endOffset, leaderEpoch, 0, 0, BatchHeader.NO_PRODUCER_ID, -1, -1));
+        committed.add(
+                new Batch(end(), endOffset, leaderEpoch, 0, 0, BatchHeader.NO_PRODUCER_ID, -1, -1));
     }
 
     Batch batch(int index) {

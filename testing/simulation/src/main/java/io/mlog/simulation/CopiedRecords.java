@@ -25,7 +25,11 @@ record CopiedRecords(SourceLog source, CommittedRecords records, Quorum quorum, 
     /** Checks the offsets that a replica's high watermark has just passed. */
     void verify(String who, PartitionLog log, long from, long to, boolean leads) {
         long start = log.logStartOffset();
-        require(start <= source.start(), who, start, "is the log start, which is after the source's");
+        require(
+                start <= source.start(),
+                who,
+                start,
+                "is the log start, which is after the source's");
         if (Math.min(start, to) > records.end()) {
             records.copied(Math.min(start, to), -1);
         }
@@ -33,9 +37,18 @@ record CopiedRecords(SourceLog source, CommittedRecords records, Quorum quorum, 
             ByteBuffer bytes = ReplicaWatch.bytes(log.read(next, 1, log.logEndOffset(), true));
             Batch batch = Batch.at(bytes, 0);
             if (batch.leaderEpoch() >= LinkedTopic.EPOCH_MARGIN) {
-                boolean closing = GapBatch.is(bytes, 0) || MarkerBatch.read(bytes, 0).filter(it -> !it.commit()).isPresent();
-                require(closing ? linked().failedOver() : next >= cutoverOffset(), who, next, "was written before the promotion");
-                records.exposed(who, records.countBelow(next), bytes.limit(batch.sizeBytes()), leads);
+                boolean closing =
+                        GapBatch.is(bytes, 0)
+                                || MarkerBatch.read(bytes, 0)
+                                        .filter(it -> !it.commit())
+                                        .isPresent();
+                require(
+                        closing ? linked().failedOver() : next >= cutoverOffset(),
+                        who,
+                        next,
+                        "was written before the promotion");
+                records.exposed(
+                        who, records.countBelow(next), bytes.limit(batch.sizeBytes()), leads);
             } else {
                 for (long offset = next; offset < Math.min(to, batch.endOffset()); offset++) {
                     verifyCopy(who, offset, batch, GapBatch.is(bytes, 0), leads);
@@ -56,11 +69,23 @@ record CopiedRecords(SourceLog source, CommittedRecords records, Quorum quorum, 
             return;
         }
         Optional<SourceLog.Entry> written = source.written(offset, epoch);
-        require(written.isPresent() && epochAt(offset) == epoch, who, offset, "has the wrong epoch " + epoch);
+        require(
+                written.isPresent() && epochAt(offset) == epoch,
+                who,
+                offset,
+                "has the wrong epoch " + epoch);
         SourceLog.Entry original = written.orElseThrow();
-        require(gap ? original.everCompacted : batch.equals(original.batch), who, offset, "differs from the source");
+        require(
+                gap ? original.everCompacted : batch.equals(original.batch),
+                who,
+                offset,
+                "differs from the source");
         if (offset > source.start() && offset == original.batch.baseOffset()) {
-            require(epochAt(offset - 1) == original.precedingEpoch, who, offset, "follows a record that the source has lost");
+            require(
+                    epochAt(offset - 1) == original.precedingEpoch,
+                    who,
+                    offset,
+                    "follows a record that the source has lost");
         }
     }
 
@@ -69,7 +94,9 @@ record CopiedRecords(SourceLog source, CommittedRecords records, Quorum quorum, 
     }
 
     private long cutoverOffset() {
-        return linked().state() == LinkState.PROMOTED ? linked().cutoverOffset(partition) : Long.MAX_VALUE;
+        return linked().state() == LinkState.PROMOTED
+                ? linked().cutoverOffset(partition)
+                : Long.MAX_VALUE;
     }
 
     private LinkedTopic linked() {
@@ -78,7 +105,9 @@ record CopiedRecords(SourceLog source, CommittedRecords records, Quorum quorum, 
 
     private void require(boolean valid, String who, long offset, String problem) {
         if (!valid) {
-            throw new Violation("offset %d of partition %d on %s %s".formatted(offset, partition, who, problem));
+            throw new Violation(
+                    "offset %d of partition %d on %s %s"
+                            .formatted(offset, partition, who, problem));
         }
     }
 }

@@ -16,16 +16,18 @@ final class Faults {
     private final int gapMicros;
     private boolean over;
 
-    Faults(Machines machines, Invariants invariants, Counts counts, RandomGenerator random, boolean longOperations) {
+    Faults(
+            Machines machines,
+            Invariants invariants,
+            Counts counts,
+            RandomGenerator random,
+            boolean longOperations) {
         this.machines = machines;
         this.counts = counts;
         this.random = random;
         this.power = new PowerCut(machines, invariants, random);
 
-        this.gapMicros =
-                40_000
-                        + random.nextInt(
-                                longOperations ? 1_200_000 : 300_000);
+        this.gapMicros = 40_000 + random.nextInt(longOperations ? 1_200_000 : 300_000);
     }
 
     /**

@@ -43,7 +43,8 @@ final class SimulatedCopy {
 
     void receive(Counts counts) {
         long first = batches.isEmpty() ? sourceEnd.offset() : batches.getFirst().batch.baseOffset();
-        if (CopyRules.compare(localEnd(), sourceStart, sourceEnd, epochEnd) == CopyRules.Comparison.DIVERGED) {
+        if (CopyRules.compare(localEnd(), sourceStart, sourceEnd, epochEnd)
+                == CopyRules.Comparison.DIVERGED) {
             stop(LinkedTopic.StopCause.DIVERGED);
         } else if (CopyRules.isOvertaken(position.logEndOffset(), sourceStart, first)) {
             stop(LinkedTopic.StopCause.OVERTAKEN);
@@ -67,7 +68,8 @@ final class SimulatedCopy {
             return;
         }
         CommittedRecords.Batch batch = entry.batch;
-        switch (CopyRules.place(position.logEndOffset(), batch.baseOffset(), batch.endOffset() - 1, false)) {
+        switch (CopyRules.place(
+                position.logEndOffset(), batch.baseOffset(), batch.endOffset() - 1, false)) {
             case ALREADY_COPIED -> {}
             case NEXT -> advance(log.append(position, Batches.copy(entry.bytes)));
             case OVERLAPS -> stop(LinkedTopic.StopCause.DIVERGED);
@@ -97,11 +99,21 @@ final class SimulatedCopy {
         // which one replica of the source has compacted and another one still has.
         boolean hasRecords = position.logEndOffset() > sourceStart;
         if (cause == LinkedTopic.StopCause.DIVERGED && hasRecords && !source.hasLostRecords()) {
-            throw new Violation("%s finds a divergence at %s from a source that has lost nothing".formatted(life.name(), position));
+            throw new Violation(
+                    "%s finds a divergence at %s from a source that has lost nothing"
+                            .formatted(life.name(), position));
         }
         current = false;
         var stop = new LinkedTopic.Stop(cause, position.logEndOffset(), "");
-        var _ = life.seat().submit(new MetadataCommand.ChangeLink(new LinkStep.Stop(Settings.TOPIC_ID, partition, position.leaderEpoch(), stop)));
+        var _ =
+                life.seat()
+                        .submit(
+                                new MetadataCommand.ChangeLink(
+                                        new LinkStep.Stop(
+                                                Settings.TOPIC_ID,
+                                                partition,
+                                                position.leaderEpoch(),
+                                                stop)));
     }
 
     private OffsetAndEpoch localEnd() {

@@ -27,7 +27,18 @@ import java.util.random.RandomGenerator;
  * source, and that neither leaves a transaction open.
  */
 final class SimulatedLink {
-    static final Link LINK = new Link("old", "source", false, List.of(new HostPort("source", 9092)), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false);
+    static final Link LINK =
+            new Link(
+                    "old",
+                    "source",
+                    false,
+                    List.of(new HostPort("source", 9092)),
+                    Map.of(),
+                    Link.Secrets.NONE,
+                    List.of(),
+                    List.of(),
+                    Link.UNLIMITED,
+                    false);
 
     private static final long FIRST_SOURCE_PRODUCER = 1000;
     private static final int POLL_MICROS = 100_000;
@@ -46,7 +57,8 @@ final class SimulatedLink {
         for (int index = 0; index < cluster.machines().settings().partitions(); index++) {
             sources.add(new SourceLog());
             CommittedRecords records = cluster.invariants().records(index);
-            cluster.invariants().link(new CopiedRecords(source(index), records, cluster.quorum(), index));
+            cluster.invariants()
+                    .link(new CopiedRecords(source(index), records, cluster.quorum(), index));
         }
         cluster.startLinked();
         cluster.quorum().listen(_ -> checkPromotion());
@@ -62,39 +74,53 @@ final class SimulatedLink {
             }
         }
         boolean deletes = random.nextBoolean();
-        repeat(30_000, "source", () -> change(source(random.nextInt(sources.size())), disaster, deletes));
+        repeat(
+                30_000,
+                "source",
+                () -> change(source(random.nextInt(sources.size())), disaster, deletes));
         beginCopying();
-        cluster.clients().after(random.nextInt(5_000_000), "operator", () -> beginPromotion(disaster));
+        cluster.clients()
+                .after(random.nextInt(5_000_000), "operator", () -> beginPromotion(disaster));
     }
 
     void beginCopying() {
-        repeat(60_000, "link fetches", () -> {
-            for (SimulatedBroker broker : cluster.machines().all()) {
-                fetch(broker, random.nextInt(sources.size()));
-            }
-        });
+        repeat(
+                60_000,
+                "link fetches",
+                () -> {
+                    for (SimulatedBroker broker : cluster.machines().all()) {
+                        fetch(broker, random.nextInt(sources.size()));
+                    }
+                });
     }
 
     /** The operator also fails over if a stopped partition prevents the cutover. */
     void beginPromotion(boolean failover) {
-        repeat(POLL_MICROS, "operator", () -> {
-            if (linked().state() == LinkState.PROMOTING) {
-                finishFailover();
-            } else if (failover || !linked().stopped().isEmpty()) {
-                submit(new LinkStep.BeginFailover(Settings.TOPIC_ID));
-            } else {
-                cutOver();
-            }
-        });
+        repeat(
+                POLL_MICROS,
+                "operator",
+                () -> {
+                    if (linked().state() == LinkState.PROMOTING) {
+                        finishFailover();
+                    } else if (failover || !linked().stopped().isEmpty()) {
+                        submit(new LinkStep.BeginFailover(Settings.TOPIC_ID));
+                    } else {
+                        cutOver();
+                    }
+                });
     }
 
     private void repeat(int maxDelayMicros, String what, Runnable action) {
-        cluster.clients().after(random.nextInt(maxDelayMicros), what, () -> {
-            if (!promoted) {
-                action.run();
-                repeat(maxDelayMicros, what, action);
-            }
-        });
+        cluster.clients()
+                .after(
+                        random.nextInt(maxDelayMicros),
+                        what,
+                        () -> {
+                            if (!promoted) {
+                                action.run();
+                                repeat(maxDelayMicros, what, action);
+                            }
+                        });
     }
 
     private void change(SourceLog source, boolean losesRecords, boolean deletes) {
@@ -118,13 +144,20 @@ final class SimulatedLink {
     }
 
     private void fetch(SimulatedBroker broker, int index) {
-        if (position(broker, index).filter(LinkPosition::copying).isPresent() && !linked().stopped().containsKey(index)) {
-            SimulatedCopy copy = new SimulatedCopy(broker.running(), index, source(index), 1 + random.nextInt(20));
-            broker.running().lifetime().afterMicros(
-                    random.nextInt(random.nextInt(8) == 0 ? 500_000 : 5_000), "source responds", () -> {
-                        copy.receive(cluster.counts());
-                        interrupt(index);
-                    });
+        if (position(broker, index).filter(LinkPosition::copying).isPresent()
+                && !linked().stopped().containsKey(index)) {
+            SimulatedCopy copy =
+                    new SimulatedCopy(
+                            broker.running(), index, source(index), 1 + random.nextInt(20));
+            broker.running()
+                    .lifetime()
+                    .afterMicros(
+                            random.nextInt(random.nextInt(8) == 0 ? 500_000 : 5_000),
+                            "source responds",
+                            () -> {
+                                copy.receive(cluster.counts());
+                                interrupt(index);
+                            });
         }
     }
 
@@ -143,7 +176,10 @@ final class SimulatedLink {
 
     private void cutOver() {
         if (linked().sourceFence().isEmpty()) {
-            submit(new LinkStep.RecordFence(Settings.TOPIC_ID, new LinkedTopic.Fence(LinkedTopic.FenceMethod.ACL, Optional.empty())));
+            submit(
+                    new LinkStep.RecordFence(
+                            Settings.TOPIC_ID,
+                            new LinkedTopic.Fence(LinkedTopic.FenceMethod.ACL, Optional.empty())));
             return;
         }
         long nowMs = cluster.scheduler().nowMs();
@@ -157,10 +193,20 @@ final class SimulatedLink {
         List<CutoverRules.Ends> ends = new ArrayList<>();
         for (LinkPosition local : positions()) {
             int index = ends.size();
-            ends.add(new CutoverRules.Ends(cluster.machines().settings().partition(index), source(index).end(), source(index).stableOffset(), local.highWatermark(), local.lastStableOffset()));
+            ends.add(
+                    new CutoverRules.Ends(
+                            cluster.machines().settings().partition(index),
+                            source(index).end(),
+                            source(index).stableOffset(),
+                            local.highWatermark(),
+                            local.lastStableOffset()));
         }
         if (!ends.isEmpty() && attempt.obstacle(ends, nowMs, nowMs).isEmpty()) {
-            submit(new LinkStep.CutOver(Settings.TOPIC_ID, ends.stream().map(CutoverRules.Ends::sourceEnd).toList(), true));
+            submit(
+                    new LinkStep.CutOver(
+                            Settings.TOPIC_ID,
+                            ends.stream().map(CutoverRules.Ends::sourceEnd).toList(),
+                            true));
         }
     }
 
@@ -181,7 +227,9 @@ final class SimulatedLink {
     }
 
     private static Optional<LinkPosition> position(SimulatedBroker broker, int index) {
-        return Optional.ofNullable(broker.life()).map(life -> life.partition(index)).flatMap(it -> it.linked().position());
+        return Optional.ofNullable(broker.life())
+                .map(life -> life.partition(index))
+                .flatMap(it -> it.linked().position());
     }
 
     private void submit(LinkStep step) {
@@ -202,10 +250,19 @@ final class SimulatedLink {
             long offset = linked().cutoverOffset(index);
             long committed = cluster.invariants().records(index).end();
             SourceLog source = source(index);
-            boolean complete = offset == source.end() && offset == source.stableOffset() && cluster.scheduler().nowMs() >= fencedFromMs;
+            boolean complete =
+                    offset == source.end()
+                            && offset == source.stableOffset()
+                            && cluster.scheduler().nowMs() >= fencedFromMs;
             if (committed != offset || !(failover ? offset > source.end() : complete)) {
-                throw new Violation("partition %d is promoted too early at offset %d: %d is committed, and the source is stable up to %d of %d"
-                        .formatted(index, offset, committed, source.stableOffset(), source.end()));
+                throw new Violation(
+                        "partition %d is promoted too early at offset %d: %d is committed, and the source is stable up to %d of %d"
+                                .formatted(
+                                        index,
+                                        offset,
+                                        committed,
+                                        source.stableOffset(),
+                                        source.end()));
             }
         }
     }
@@ -214,8 +271,10 @@ final class SimulatedLink {
         for (int index = 0; index < sources.size(); index++) {
             for (SimulatedBroker broker : cluster.machines().replicasOf(index)) {
                 Partition replica = Objects.requireNonNull(broker.running().partition(index));
-                if (replica.lastStableOffset() != replica.highWatermark() || lacksMarker(replica.log())) {
-                    throw new Violation("a transaction is open after the promotion: " + cluster.state());
+                if (replica.lastStableOffset() != replica.highWatermark()
+                        || lacksMarker(replica.log())) {
+                    throw new Violation(
+                            "a transaction is open after the promotion: " + cluster.state());
                 }
             }
         }

@@ -12,7 +12,8 @@ import java.util.random.RandomGenerator;
  * events; then all faults are repaired, and the cluster must settle without lost records. The same
  * seed gives the same run. Negative seeds have transactions. Seeds at least {@link
  * #FIRST_BALANCING_SEED} away from 0 have more brokers than replicas, and the balancer. Adding
- * {@link #FIRST_TIERING_SEED} to that distance adds a remote store. Seeds from {@link #FIRST_LINK_SEED} on have a cluster link, and none of these features.
+ * {@link #FIRST_TIERING_SEED} to that distance adds a remote store. Seeds from {@link
+ * #FIRST_LINK_SEED} on have a cluster link, and none of these features.
  */
 public final class Simulation {
     static final long FIRST_BALANCING_SEED = 1L << 50;
@@ -68,7 +69,8 @@ public final class Simulation {
         boolean links = seed >= FIRST_LINK_SEED;
         boolean tiers = !links && Math.abs(seed) >= FIRST_TIERING_SEED;
         boolean balances = !links && Math.abs(seed) % FIRST_TIERING_SEED >= FIRST_BALANCING_SEED;
-        this.leastEvents = seed < 0 || balances || tiers || links ? LONGER * leastEvents : leastEvents;
+        this.leastEvents =
+                seed < 0 || balances || tiers || links ? LONGER * leastEvents : leastEvents;
         this.trace = new Trace(keepsTrace);
         Settings chosen = Settings.chosenBy(random);
         if (balances) {
@@ -84,7 +86,11 @@ public final class Simulation {
         this.cluster = new Cluster(settings, random, trace);
         this.faults =
                 new Faults(
-                        cluster.machines(), cluster.invariants(), cluster.counts(), random.split(), links || settings.hasLongOperations());
+                        cluster.machines(),
+                        cluster.invariants(),
+                        cluster.counts(),
+                        random.split(),
+                        links || settings.hasLongOperations());
         this.balancing =
                 balances
                         ? Optional.of(

@@ -48,7 +48,12 @@ final class SourceLog {
 
     void writeInTransaction(long producerId) {
         int sequence = sequences.merge(producerId, 1, Integer::sum) - 1;
-        append(Batches.inTransaction(0, new TransactionalProducer("source", producerId, (short) 0), sequence, 1));
+        append(
+                Batches.inTransaction(
+                        0,
+                        new TransactionalProducer("source", producerId, (short) 0),
+                        sequence,
+                        1));
     }
 
     void endTransaction(long producerId, boolean commit) {
@@ -59,7 +64,9 @@ final class SourceLog {
 
     private void append(ByteBuffer bytes) {
         BatchHeader.assign(bytes, 0, end(), epoch());
-        Entry entry = new Entry(bytes, log.isEmpty() ? -1 : log.lastEntry().getValue().batch.leaderEpoch());
+        Entry entry =
+                new Entry(
+                        bytes, log.isEmpty() ? -1 : log.lastEntry().getValue().batch.leaderEpoch());
         log.put(end(), entry);
         for (long offset = entry.batch.baseOffset(); offset < end(); offset++) {
             history.put(new OffsetAndEpoch(offset, epoch()), entry);
@@ -69,7 +76,8 @@ final class SourceLog {
     /** Removes the batches that begin in this range, except transactions and the last batch. */
     void compact(long from, long to) {
         for (Entry each : log.subMap(from, to).values()) {
-            each.compacted = !BatchHeader.transactional(each.bytes, 0) && each.batch.endOffset() < end();
+            each.compacted =
+                    !BatchHeader.transactional(each.bytes, 0) && each.batch.endOffset() < end();
             each.everCompacted |= each.compacted;
         }
     }
@@ -85,7 +93,8 @@ final class SourceLog {
 
     void deleteBefore(long offset) {
         start = Math.max(start, Math.min(offset, stableOffset()));
-        while (epochStarts.size() > 1 && epochStarts.higherEntry(epochStarts.firstKey()).getValue() <= start) {
+        while (epochStarts.size() > 1
+                && epochStarts.higherEntry(epochStarts.firstKey()).getValue() <= start) {
             epochStarts.pollFirstEntry();
         }
         epochStarts.merge(epochStarts.firstKey(), start, Math::max);
@@ -101,7 +110,9 @@ final class SourceLog {
     /** The response to OffsetForLeaderEpoch. */
     OffsetAndEpoch endOf(int epoch) {
         var later = epochStarts.higherEntry(epoch);
-        return new OffsetAndEpoch(later == null ? end() : later.getValue(), Objects.requireNonNullElse(epochStarts.floorKey(epoch), epoch));
+        return new OffsetAndEpoch(
+                later == null ? end() : later.getValue(),
+                Objects.requireNonNullElse(epochStarts.floorKey(epoch), epoch));
     }
 
     /** The batch that was written at this offset in this epoch, even if the source has lost it. */

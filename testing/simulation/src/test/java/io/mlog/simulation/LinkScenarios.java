@@ -15,7 +15,8 @@ final class LinkScenarios {
 
     private static final long PRODUCER = 1000;
 
-    private final Cluster cluster = new Cluster(Settings.PLAIN, new SplittableRandom(7), new Trace(false));
+    private final Cluster cluster =
+            new Cluster(Settings.PLAIN, new SplittableRandom(7), new Trace(false));
     private final SimulatedLink link = new SimulatedLink(cluster, new SplittableRandom(7));
     private final SourceLog source = link.source(0);
 
@@ -115,7 +116,12 @@ final class LinkScenarios {
         cluster.network().isolate(first.id(), false);
         copy();
         first.crash(Crash.PROCESS);
-        cluster.until("another broker leads", () -> cluster.decided(0).hasLeader() && leader() != first && leader().running().hasActedOn(cluster.quorum().lastIndex()));
+        cluster.until(
+                "another broker leads",
+                () ->
+                        cluster.decided(0).hasLeader()
+                                && leader() != first
+                                && leader().running().hasActedOn(cluster.quorum().lastIndex()));
     }
 
     private void expectStop() {

@@ -288,7 +288,9 @@ record Mutant(
 
     /** All that must be caught. */
     static final List<Mutant> ALL =
-            Stream.of(WITHOUT_TIERING, TierMutants.all(), LinkMutants.all()).flatMap(List::stream).toList();
+            Stream.of(WITHOUT_TIERING, TierMutants.all(), LinkMutants.all())
+                    .flatMap(List::stream)
+                    .toList();
 
     /** The seed of its random run with that number. */
     long seed(long run) {

@@ -107,7 +107,18 @@ final class SimulationTest {
 
     @Test
     void theSameSeedIsTheSameRun() {
-        for (long seed : new long[] {-2, -1, 0, 1, 2, 3, Simulation.FIRST_BALANCING_SEED, TIERED, Simulation.FIRST_LINK_SEED}) {
+        for (long seed :
+                new long[] {
+                    -2,
+                    -1,
+                    0,
+                    1,
+                    2,
+                    3,
+                    Simulation.FIRST_BALANCING_SEED,
+                    TIERED,
+                    Simulation.FIRST_LINK_SEED
+                }) {
             Simulation.Outcome one = Simulation.run(seed, EVENTS, true, new Counts());
             Simulation.Outcome other = Simulation.run(seed, EVENTS, true, new Counts());
 

@@ -1,6 +1,5 @@
 package io.mlog.cli;
 
-import io.mlog.cli.link.LinkCommand;
 import io.mlog.cli.access.AclCommand;
 import io.mlog.cli.access.QuotaCommand;
 import io.mlog.cli.access.UserCommand;
@@ -11,6 +10,7 @@ import io.mlog.cli.completion.CompletionCommand;
 import io.mlog.cli.files.DumpCommand;
 import io.mlog.cli.files.VerifyCommand;
 import io.mlog.cli.group.GroupCommand;
+import io.mlog.cli.link.LinkCommand;
 import io.mlog.cli.records.ConsumeCommand;
 import io.mlog.cli.records.ConsumerCommand;
 import io.mlog.cli.records.ProduceCommand;

@@ -24,7 +24,8 @@ final class LinkViews {
                     "state", comparing(DescribeLinks.Topic::state),
                     "partitions", comparingInt(DescribeLinks.Topic::partitions),
                     "progress.lag", BY_LAG,
-                    "progress.bytesPerSecond", comparingLong(topic -> topic.progress().bytesPerSecond()));
+                    "progress.bytesPerSecond",
+                            comparingLong(topic -> topic.progress().bytesPerSecond()));
 
     private LinkViews() {}
 
@@ -50,7 +51,8 @@ final class LinkViews {
                 link.sourceClusterId(),
                 link.progress(),
                 link.limitBytesPerSecond(),
-                link.topics().stream().anyMatch(topic -> List.of("following", "stopped").contains(topic.state())),
+                link.topics().stream()
+                        .anyMatch(topic -> List.of("following", "stopped").contains(topic.state())),
                 link.blockers(),
                 Rows.of(
                         link.topics().stream()
@@ -67,10 +69,14 @@ final class LinkViews {
     }
 
     static List<String> pause(Visit visit, Query query) {
-        return visit.admin().links().alter(AlterLink.Request.pausing(query.text("name"), true, false));
+        return visit.admin()
+                .links()
+                .alter(AlterLink.Request.pausing(query.text("name"), true, false));
     }
 
     static List<String> resume(Visit visit, Query query) {
-        return visit.admin().links().alter(AlterLink.Request.pausing(query.text("name"), false, false));
+        return visit.admin()
+                .links()
+                .alter(AlterLink.Request.pausing(query.text("name"), false, false));
     }
 }

@@ -92,7 +92,9 @@ final class GroupFindings {
         if (here.at().offset() > here.end()) {
             return Optional.of(Cause.OFFSET_BEYOND_END);
         }
-        if (here.readOnly() && lag.group().members().isEmpty() && here.at().offset() >= here.start()) {
+        if (here.readOnly()
+                && lag.group().members().isEmpty()
+                && here.at().offset() >= here.start()) {
             return Optional.of(Cause.LINKED_GROUP);
         }
         boolean fresh = here.nextMs().isPresent() && lag.waitingMs(place.partition()) < STALLED_MS;

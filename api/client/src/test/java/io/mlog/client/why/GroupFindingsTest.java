@@ -36,7 +36,8 @@ class GroupFindingsTest {
     })
     void oneCauseIsOneFinding(
             String state, long offset, long waitingSeconds, long silentSeconds, String expected) {
-        assertThat(findings(state, offset, waitingSeconds, silentSeconds, false)).isEqualTo(expected);
+        assertThat(findings(state, offset, waitingSeconds, silentSeconds, false))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -91,14 +92,9 @@ class GroupFindingsTest {
         }
 
         return new GroupLag(group, lags, NOW_MS)
-                                .findings().stream()
-                                        .map(each ->
-                                                each.level()
-                                                        + " "
-                                                        + each.cause()
-                                                        + " "
-                                                        + each.partitions())
-                                        .collect(Collectors.joining());
+                .findings().stream()
+                        .map(each -> each.level() + " " + each.cause() + " " + each.partitions())
+                        .collect(Collectors.joining());
     }
 
     @Test

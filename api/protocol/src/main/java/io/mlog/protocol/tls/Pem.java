@@ -22,7 +22,8 @@ public final class Pem {
             try {
                 text.append(block("CERTIFICATE", certificate.getEncoded()));
             } catch (CertificateEncodingException e) {
-                throw new IllegalArgumentException("a certificate cannot be encoded: " + e.getMessage(), e);
+                throw new IllegalArgumentException(
+                        "a certificate cannot be encoded: " + e.getMessage(), e);
             }
         }
         return text.toString();

@@ -83,8 +83,10 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
         long bytes = (long) CONFIG_BYTES * (links.fences().size() + links.deletedTopics().size());
         for (Link link : links.all()) {
             bytes += accessBytes(links.copiedBy(link.name()));
-            bytes += Stream.concat(link.texts(), links.movedGroupsOf(link.name()).stream())
-                    .mapToLong(text -> CONFIG_BYTES + textBytes(text)).sum();
+            bytes +=
+                    Stream.concat(link.texts(), links.movedGroupsOf(link.name()).stream())
+                            .mapToLong(text -> CONFIG_BYTES + textBytes(text))
+                            .sum();
         }
         for (LinkedTopic topic : links.topics().values()) {
             bytes += LINKED_TOPIC_BYTES + (long) OFFSET_BYTES * topic.cutoverOffsets().size();

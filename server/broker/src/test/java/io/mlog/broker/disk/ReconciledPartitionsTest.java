@@ -100,7 +100,8 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
         submit(new MetadataCommand.DeleteTopic("orders", ORDERS_ID));
         act();
 
-        assertThat(disk.list(Path.of("/data"))).noneMatch(file -> file.toString().contains("orders"));
+        assertThat(disk.list(Path.of("/data")))
+                .noneMatch(file -> file.toString().contains("orders"));
     }
 
     private Path saveARecord() {

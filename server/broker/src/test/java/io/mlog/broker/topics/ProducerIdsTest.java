@@ -57,7 +57,8 @@ class ProducerIdsTest {
         assertThat(firstId(log)).isEqualTo(1000);
         assertThat(ProducerIdRange.usesSharedIds(log.image())).isTrue();
 
-        log.submit(new MetadataCommand.ChangeLink(new LinkStep.Create(LinkAdmissionTest.LINK))).join();
+        log.submit(new MetadataCommand.ChangeLink(new LinkStep.Create(LinkAdmissionTest.LINK)))
+                .join();
 
         assertThat(ids.next().join().producerId()).isGreaterThan(1L << 40);
     }

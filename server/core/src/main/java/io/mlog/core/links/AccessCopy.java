@@ -20,7 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which ACLs and quotas a link adds and removes. Entries that were created locally stay. */
+/**
+ * Decides which ACLs and quotas a link adds and removes. Entries that were created locally stay.
+ */
 public final class AccessCopy {
     private AccessCopy() {}
 
@@ -34,8 +36,8 @@ public final class AccessCopy {
 
     /**
      * Whether the link may add or remove this ACL. The ACLs that name one local topic follow the
-     * source only while the topic does, and has no fence there. For an unknown topic, denying WRITE to all
-     * users may be the fence of an earlier cutover.
+     * source only while the topic does, and has no fence there. For an unknown topic, denying WRITE
+     * to all users may be the fence of an earlier cutover.
      */
     public static boolean follows(MetadataImage image, String link, Acl acl) {
         if (acl.resourceType() != ResourceType.TOPIC) {
@@ -43,20 +45,28 @@ public final class AccessCopy {
         }
         if (acl.prefixed() || acl.name().equals(Acl.ANY)) {
             // Revoking access to the source's retired topics must not lock out the moved clients.
-            return image.links().topicsOf(link).stream().filter(topic -> topic.state() == LinkState.PROMOTED)
+            return image.links().topicsOf(link).stream()
+                    .filter(topic -> topic.state() == LinkState.PROMOTED)
                     .flatMap(topic -> image.topic(topic.id()).stream())
                     .noneMatch(topic -> !acl.prefixed() || topic.name().startsWith(acl.name()));
         }
         Optional<TopicImage> local = image.topic(acl.name());
         return local.isEmpty()
-                ? acl.allow() || acl.operation() != Operation.WRITE || !acl.principal().equals(Acl.ANY_USER)
-                : image.links().topic(local.get().id())
-                        .filter(topic -> topic.link().equals(link) && topic.state() == LinkState.FOLLOWING && topic.sourceFence().isEmpty())
+                ? acl.allow()
+                        || acl.operation() != Operation.WRITE
+                        || !acl.principal().equals(Acl.ANY_USER)
+                : image.links()
+                        .topic(local.get().id())
+                        .filter(topic ->
+                                topic.link().equals(link)
+                                        && topic.state() == LinkState.FOLLOWING
+                                        && topic.sourceFence().isEmpty())
                         .isPresent();
     }
 
     /** The edits that restrict come first, so that a partial result never allows too much. */
-    public static List<AccessEdit> acls(Set<Acl> source, Set<Acl> local, Set<Acl> copied, Predicate<Acl> follows) {
+    public static List<AccessEdit> acls(
+            Set<Acl> source, Set<Acl> local, Set<Acl> copied, Predicate<Acl> follows) {
         List<AccessEdit> restricting = new ArrayList<>();
         List<AccessEdit> allowing = new ArrayList<>();
         for (Acl acl : source) {
@@ -73,19 +83,27 @@ public final class AccessCopy {
     }
 
     /** A quota with another value than the copied one was set locally. */
-    public static List<AccessEdit> quotas(AccessImage source, AccessImage local, AccessImage copied) {
+    public static List<AccessEdit> quotas(
+            AccessImage source, AccessImage local, AccessImage copied) {
         List<AccessEdit> edits = new ArrayList<>();
-        source.quotas().forEach((entity, values) -> values.forEach((key, value) -> {
-            Double here = value(local, entity, key);
-            if (here == null || (!here.equals(value) && here.equals(value(copied, entity, key)))) {
-                edits.add(new AccessEdit.SetQuota(entity, key, value));
-            }
-        }));
-        copied.quotas().forEach((entity, values) -> values.forEach((key, value) -> {
-            if (value(source, entity, key) == null && value.equals(value(local, entity, key))) {
-                edits.add(new AccessEdit.RemoveQuota(entity, key));
-            }
-        }));
+        source.quotas()
+                .forEach((entity, values) ->
+                        values.forEach((key, value) -> {
+                            Double here = value(local, entity, key);
+                            if (here == null
+                                    || (!here.equals(value)
+                                            && here.equals(value(copied, entity, key)))) {
+                                edits.add(new AccessEdit.SetQuota(entity, key, value));
+                            }
+                        }));
+        copied.quotas()
+                .forEach((entity, values) ->
+                        values.forEach((key, value) -> {
+                            if (value(source, entity, key) == null
+                                    && value.equals(value(local, entity, key))) {
+                                edits.add(new AccessEdit.RemoveQuota(entity, key));
+                            }
+                        }));
         return edits;
     }
 

@@ -1,9 +1,9 @@
 package io.mlog.core.links;
 
 /**
- * One broker's part of a link's bandwidth limit. A fetcher is charged after each response, and sends
- * its next request when that response and all earlier ones are paid for. Fetchers therefore take
- * turns, and a batch of any size passes. Guarded by its owner.
+ * One broker's part of a link's bandwidth limit. A fetcher is charged after each response, and
+ * sends its next request when that response and all earlier ones are paid for. Fetchers therefore
+ * take turns, and a batch of any size passes. Guarded by its owner.
  */
 public final class Bandwidth {
     /** Credit for the time that a request itself takes. */
@@ -22,7 +22,9 @@ public final class Bandwidth {
 
     /** The most that one request should fetch. */
     public long requestBytes() {
-        return bytesPerSecond == 0 ? Long.MAX_VALUE : (long) Math.ceil(bytesPerSecond * BURST_SECONDS);
+        return bytesPerSecond == 0
+                ? Long.MAX_VALUE
+                : (long) Math.ceil(bytesPerSecond * BURST_SECONDS);
     }
 
     /** Counts a response, and returns the ticket for {@link #delayMs}. */
@@ -35,7 +37,9 @@ public final class Bandwidth {
     /** How long the holder of the ticket must still wait at the current limit. */
     public long delayMs(long ticket, long nowMs) {
         pay(nowMs);
-        return ticket <= paidBytes ? 0 : (long) Math.ceil((ticket - paidBytes) * 1000 / bytesPerSecond);
+        return ticket <= paidBytes
+                ? 0
+                : (long) Math.ceil((ticket - paidBytes) * 1000 / bytesPerSecond);
     }
 
     public long chargedBytes() {
@@ -43,9 +47,12 @@ public final class Bandwidth {
     }
 
     private void pay(long nowMs) {
-        paidBytes = bytesPerSecond == 0
-                ? chargedBytes
-                : Math.min(paidBytes + (nowMs - paidAtMs) / 1000.0 * bytesPerSecond, chargedBytes + bytesPerSecond * BURST_SECONDS);
+        paidBytes =
+                bytesPerSecond == 0
+                        ? chargedBytes
+                        : Math.min(
+                                paidBytes + (nowMs - paidAtMs) / 1000.0 * bytesPerSecond,
+                                chargedBytes + bytesPerSecond * BURST_SECONDS);
         paidAtMs = nowMs;
     }
 }

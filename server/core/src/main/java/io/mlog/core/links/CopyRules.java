@@ -46,7 +46,11 @@ public final class CopyRules {
      * @param source the source's high watermark and current leader epoch
      * @param epochEnd the source's response to OffsetForLeaderEpoch for the last local epoch
      */
-    public static Comparison compare(OffsetAndEpoch local, long sourceStart, OffsetAndEpoch source, OffsetAndEpoch epochEnd) {
+    public static Comparison compare(
+            OffsetAndEpoch local,
+            long sourceStart,
+            OffsetAndEpoch source,
+            OffsetAndEpoch epochEnd) {
         if (local.leaderEpoch() > source.leaderEpoch()) {
             return Comparison.DIVERGED;
         }
@@ -54,7 +58,9 @@ public final class CopyRules {
             return Comparison.AGREES;
         }
         if (epochEnd.leaderEpoch() < 0) {
-            return source.offset() < local.offset() ? Comparison.DIVERGED : Comparison.WITHOUT_EPOCHS;
+            return source.offset() < local.offset()
+                    ? Comparison.DIVERGED
+                    : Comparison.WITHOUT_EPOCHS;
         }
         return epochEnd.leaderEpoch() == local.leaderEpoch() && epochEnd.offset() >= local.offset()
                 ? Comparison.AGREES
@@ -71,7 +77,9 @@ public final class CopyRules {
         return logEnd > 0 && logEnd < Math.min(sourceStart, firstOffset);
     }
 
-    /** A gap batch may overlap the log, because compaction on an mlog source merges such batches. */
+    /**
+     * A gap batch may overlap the log, because compaction on an mlog source merges such batches.
+     */
     public static Placement place(long logEnd, long baseOffset, long lastOffset, boolean gapBatch) {
         if (lastOffset < logEnd) {
             return Placement.ALREADY_COPIED;
@@ -82,7 +90,9 @@ public final class CopyRules {
         return baseOffset == logEnd || gapBatch ? Placement.NEXT : Placement.OVERLAPS;
     }
 
-    /** The epoch with which a batch is stored. A batch without one gets the preceding epoch, or 0. */
+    /**
+     * The epoch with which a batch is stored. A batch without one gets the preceding epoch, or 0.
+     */
     public static int epochOf(int batchEpoch, int precedingEpoch) {
         return batchEpoch >= 0 ? batchEpoch : Math.max(0, precedingEpoch);
     }
@@ -95,7 +105,11 @@ public final class CopyRules {
      * @param next the end of the hole, with the epoch of the batch there or any later epoch
      * @param epochEnds the source's response to OffsetForLeaderEpoch; not called within one epoch
      */
-    public static List<Gap> gaps(OffsetAndEpoch local, long sourceStart, OffsetAndEpoch next, IntFunction<OffsetAndEpoch> epochEnds) {
+    public static List<Gap> gaps(
+            OffsetAndEpoch local,
+            long sourceStart,
+            OffsetAndEpoch next,
+            IntFunction<OffsetAndEpoch> epochEnds) {
         int preceding = Math.max(0, local.leaderEpoch());
         long knownFrom = Math.max(local.offset(), sourceStart);
         Deque<Gap> gaps = new ArrayDeque<>();
@@ -105,7 +119,9 @@ public final class CopyRules {
         while (epoch > preceding && end > knownFrom) {
             OffsetAndEpoch before = epochEnds.apply(epoch - 1);
             // For every epoch before its oldest one, a source returns the same offset.
-            if (before.leaderEpoch() < 0 || before.leaderEpoch() >= epoch || before.offset() >= laterStart) {
+            if (before.leaderEpoch() < 0
+                    || before.leaderEpoch() >= epoch
+                    || before.offset() >= laterStart) {
                 break;
             }
             if (before.offset() < end) {
@@ -127,7 +143,8 @@ public final class CopyRules {
      *
      * @param lagMs see {@link LagClock}
      */
-    public static boolean mayMissTombstones(long logEnd, long sourceStart, long lagMs, long deleteRetentionMs) {
+    public static boolean mayMissTombstones(
+            long logEnd, long sourceStart, long lagMs, long deleteRetentionMs) {
         return logEnd > sourceStart && lagMs > deleteRetentionMs;
     }
 }

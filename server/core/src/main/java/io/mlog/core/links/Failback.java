@@ -13,7 +13,8 @@ import java.util.function.LongPredicate;
  * @param localStart the log start offset of the promoted partition
  * @param cutoverOffset the first offset that clients could write to the promoted partition
  */
-public record Failback(long sourceStart, long sourceEnd, long localStart, long cutoverOffset, boolean failedOver) {
+public record Failback(
+        long sourceStart, long sourceEnd, long localStart, long cutoverOffset, boolean failedOver) {
 
     /** No later offset was copied. The abort markers of a failover lie just below this offset. */
     public static long copiedAtMost(long cutoverOffset, boolean failedOver) {
@@ -51,12 +52,16 @@ public record Failback(long sourceStart, long sourceEnd, long localStart, long c
     /**
      * The truncation of the old source; empty if it can continue at its end.
      *
-     * @param mayLackMarkers whether compaction may have removed transaction markers since the promotion
+     * @param mayLackMarkers whether compaction may have removed transaction markers since the
+     *     promotion
      */
     public Optional<Truncation> truncation(long divergence, boolean mayLackMarkers) {
-        if (sourceEnd > 0 && (mayLackMarkers || divergence < localStart || divergence == sourceStart)) {
+        if (sourceEnd > 0
+                && (mayLackMarkers || divergence < localStart || divergence == sourceStart)) {
             return Optional.of(new Truncation(0, divergence));
         }
-        return divergence < sourceEnd ? Optional.of(new Truncation(divergence, divergence)) : Optional.empty();
+        return divergence < sourceEnd
+                ? Optional.of(new Truncation(divergence, divergence))
+                : Optional.empty();
     }
 }

@@ -32,7 +32,8 @@ public final class LagClock {
         if (logEnd >= sourceEnd) {
             unreached.clear();
             completeAtMs = atMs;
-        } else if (unreached.isEmpty() || atMs - unreached.getLast().atMs > lagMs(atMs) / SAMPLES_PER_LAG) {
+        } else if (unreached.isEmpty()
+                || atMs - unreached.getLast().atMs > lagMs(atMs) / SAMPLES_PER_LAG) {
             if (unreached.size() == MAX_SAMPLES) {
                 unreached.removeFirst();
             }

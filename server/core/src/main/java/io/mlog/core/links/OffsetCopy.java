@@ -9,10 +9,10 @@ import java.util.Optional;
 /**
  * Which committed offsets of one group a link copies in one round.
  *
- * <p>The link copies until the group has <em>moved</em>, which means that it has joined or committed
- * in this cluster. A stored offset does not show who committed it, so a round compares both clusters
- * with the previous round. If a group commits on the source again before the cutover, its local use
- * was a trial, and the link copies again.
+ * <p>The link copies until the group has <em>moved</em>, which means that it has joined or
+ * committed in this cluster. A stored offset does not show who committed it, so a round compares
+ * both clusters with the previous round. If a group commits on the source again before the cutover,
+ * its local use was a trial, and the link copies again.
  *
  * @param moved the state after this round, which must be recorded before anything is committed
  */
@@ -47,7 +47,13 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
      * @param copiedEnd the local high watermark, or the cutover offset of a promoted topic
      * @param previous empty in the first round of a controller
      */
-    public record Partition(TopicPartition name, boolean promoted, long copiedEnd, Offset source, Offset local, Optional<Seen> previous) {
+    public record Partition(
+            TopicPartition name,
+            boolean promoted,
+            long copiedEnd,
+            Offset source,
+            Offset local,
+            Optional<Seen> previous) {
         public Offset wanted() {
             return source.cappedAt(copiedEnd);
         }
@@ -62,7 +68,10 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
         }
 
         private boolean belongsToSource() {
-            return !promoted && (local.offset() == NONE || previous.filter(seen -> seen.source() != source.offset()).isPresent());
+            return !promoted
+                    && (local.offset() == NONE
+                            || previous.filter(seen -> seen.source() != source.offset())
+                                    .isPresent());
         }
     }
 
@@ -71,7 +80,8 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
      *
      * @param joined whether the group has local members, or had some since the previous round
      */
-    public static OffsetCopy decide(boolean movedBefore, boolean joined, List<Partition> partitions) {
+    public static OffsetCopy decide(
+            boolean movedBefore, boolean joined, List<Partition> partitions) {
         if (joined || partitions.stream().anyMatch(Partition::changedLocally)) {
             return new OffsetCopy(true, Map.of());
         }
@@ -87,7 +97,8 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
 
     /** Whether the source has a newer commit, or an operator has deleted the local group. */
     private static boolean hasReturned(List<Partition> partitions) {
-        List<Partition> committed = partitions.stream().filter(each -> each.local().offset() != NONE).toList();
+        List<Partition> committed =
+                partitions.stream().filter(each -> each.local().offset() != NONE).toList();
         return partitions.stream().noneMatch(Partition::promoted)
                 && (committed.isEmpty() || committed.stream().anyMatch(Partition::belongsToSource));
     }

@@ -13,19 +13,23 @@ import java.util.regex.Pattern;
 /**
  * The configs of a topic on a link's source, and which of them the local topic gets.
  *
- * <p>Effective values are copied, because the defaults differ: Kafka's retention of seven days would
- * otherwise become unlimited. Replication, throttling and tiering stay local decisions.
+ * <p>Effective values are copied, because the defaults differ: Kafka's retention of seven days
+ * would otherwise become unlimited. Replication, throttling and tiering stay local decisions.
  *
  * @param effective all values, including defaults
  * @param own the names that the topic sets itself
  */
 public record SourceConfigs(Map<String, String> effective, Set<String> own) {
-    private static final Pattern LOCAL = Pattern.compile(
-            "min\\.insync\\.replicas|unclean\\..*|.*\\.throttled\\.replicas|remote\\..*|local\\..*");
+    private static final Pattern LOCAL =
+            Pattern.compile(
+                    "min\\.insync\\.replicas|unclean\\..*|.*\\.throttled\\.replicas|remote\\..*|local\\..*");
 
     /** Always stored, so that a change of this cluster's defaults deletes no records. */
     private static final Set<String> PINNED =
-            Set.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.RETENTION_MS, TopicConfigs.RETENTION_BYTES);
+            Set.of(
+                    TopicConfigs.CLEANUP_POLICY,
+                    TopicConfigs.RETENTION_MS,
+                    TopicConfigs.RETENTION_BYTES);
 
     /** Before Kafka 4.0, the default of the two limits that replaced it (KIP-937). */
     private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
@@ -38,7 +42,8 @@ public record SourceConfigs(Map<String, String> effective, Set<String> own) {
     }
 
     /** The values to set on a local topic that has these own and these effective values. */
-    public Map<String, String> changes(Map<String, String> localOwn, Map<String, String> localEffective) {
+    public Map<String, String> changes(
+            Map<String, String> localOwn, Map<String, String> localEffective) {
         Map<String, String> changes = new TreeMap<>();
         copied().forEach((name, value) -> {
             boolean stored = own.contains(name) || PINNED.contains(name);
@@ -55,7 +60,8 @@ public record SourceConfigs(Map<String, String> effective, Set<String> own) {
                 .filter(it -> canonical(it.getKey(), it.getValue()).isEmpty())
                 .map(Map.Entry::getKey)
                 .filter(name -> own.contains(name) || TopicConfigs.find(name).isPresent())
-                .filter(name -> !name.equals(TIMESTAMP_DIFFERENCE) && !LOCAL.matcher(name).matches())
+                .filter(name ->
+                        !name.equals(TIMESTAMP_DIFFERENCE) && !LOCAL.matcher(name).matches())
                 .sorted()
                 .toList();
     }
@@ -74,8 +80,12 @@ public record SourceConfigs(Map<String, String> effective, Set<String> own) {
         Map<String, String> values = new HashMap<>(effective);
         String difference = values.get(TIMESTAMP_DIFFERENCE);
         if (difference != null) {
-            for (String name : List.of(TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS, TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS)) {
-                values.merge(name, difference, (set, _) -> set.equals(UNLIMITED) ? difference : set);
+            for (String name :
+                    List.of(
+                            TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
+                            TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS)) {
+                values.merge(
+                        name, difference, (set, _) -> set.equals(UNLIMITED) ? difference : set);
             }
         }
         if (isFenced()) {
@@ -83,7 +93,8 @@ public record SourceConfigs(Map<String, String> effective, Set<String> own) {
         }
         values.keySet().removeIf(LOCAL.asMatchPredicate());
         Map<String, String> copied = new HashMap<>();
-        values.forEach((name, value) -> canonical(name, value).ifPresent(it -> copied.put(name, it)));
+        values.forEach(
+                (name, value) -> canonical(name, value).ifPresent(it -> copied.put(name, it)));
         return copied;
     }
 

@@ -23,7 +23,9 @@ final class CommandDispatcher {
                             TopicDecider.create(RestoreDecider.unlessRestoring(image), c);
                     case MetadataCommand.DeleteTopic c ->
                             TopicDecider.delete(RestoreDecider.unlessRestoring(image), c);
-                    case MetadataCommand.CreatePartitions c -> TopicDecider.addPartitions(LinkedTopicDecider.unlessReadOnly(image, c.topic()), c);
+                    case MetadataCommand.CreatePartitions c ->
+                            TopicDecider.addPartitions(
+                                    LinkedTopicDecider.unlessReadOnly(image, c.topic()), c);
                     case MetadataCommand.SetTopicConfigs c -> TopicConfigDecider.edit(image, c);
                     case MetadataCommand.ReplaceTopicConfigs c ->
                             TopicConfigDecider.replace(image, c);

@@ -30,7 +30,8 @@ final class LinkDecider {
 
     static Decision change(MetadataImage before, MetadataCommand.ChangeLink command) {
         LevelDecider.require(before, MetadataLevel.LINKS);
-        AccessDecider.within("changes in one request", command.steps().size(), MetadataLimits.CHANGES_AT_ONCE);
+        AccessDecider.within(
+                "changes in one request", command.steps().size(), MetadataLimits.CHANGES_AT_ONCE);
         List<MetadataRecord> all = new ArrayList<>();
         MetadataImage image = before;
         for (LinkStep step : command.steps()) {
@@ -53,7 +54,8 @@ final class LinkDecider {
             case LinkStep.FenceFor fence -> LinkedTopicDecider.fence(image, fence);
             case LinkStep.UnfenceFor unfence -> LinkedTopicDecider.unfence(image, unfence);
             case LinkStep.Sync sync -> LinkedTopicDecider.sync(image, sync);
-            case LinkStep.Transition transition -> new LinkTransitions(image, transition.topic()).decide(transition);
+            case LinkStep.Transition transition ->
+                    new LinkTransitions(image, transition.topic()).decide(transition);
         };
     }
 
@@ -63,10 +65,14 @@ final class LinkDecider {
             return List.of();
         }
         if (present != null) {
-            throw rejection("link '%s' already exists: change it with mlog link alter, or choose another name".formatted(link.name()));
+            throw rejection(
+                    "link '%s' already exists: change it with mlog link alter, or choose another name"
+                            .formatted(link.name()));
         }
         if (link.sourceClusterId().equals(image.clusterId())) {
-            throw rejection("the source has the ID of this cluster, %s: a cluster cannot be linked to itself".formatted(image.clusterId()));
+            throw rejection(
+                    "the source has the ID of this cluster, %s: a cluster cannot be linked to itself"
+                            .formatted(image.clusterId()));
         }
         AccessDecider.within("links", image.links().byName().size() + 1, MetadataLimits.LINKS);
         return List.of(
@@ -80,29 +86,42 @@ final class LinkDecider {
             return List.of();
         }
         if (!present.equals(expected)) {
-            throw rejection("link '%s' was changed by another request: repeat the command".formatted(next.name()));
+            throw rejection(
+                    "link '%s' was changed by another request: repeat the command"
+                            .formatted(next.name()));
         }
         if (!next.sourceClusterId().equals(present.sourceClusterId())) {
-            throw rejection("link '%s' copies from cluster %s: create another link for cluster %s"
-                    .formatted(next.name(), present.sourceClusterId(), next.sourceClusterId()));
+            throw rejection(
+                    "link '%s' copies from cluster %s: create another link for cluster %s"
+                            .formatted(
+                                    next.name(),
+                                    present.sourceClusterId(),
+                                    next.sourceClusterId()));
         }
         return List.of(new MetadataRecord.LinkChanged(checked(next)));
     }
 
     private static Link checked(Link link) {
         if (!link.name().matches("\\w[\\w.-]{0,248}")) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
                     "a link name must have 1 to 249 of the characters a-z A-Z 0-9 . _ - and must not begin with . or -");
         }
         if (link.bootstrap().isEmpty() || link.sourceClusterId().isEmpty()) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST, "a link needs the address and the cluster ID of its source");
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "a link needs the address and the cluster ID of its source");
         }
         if (link.bytesPerSecond() < 0) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
-                    "the bandwidth limit is %d, but must not be negative".formatted(link.bytesPerSecond()));
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the bandwidth limit is %d, but must not be negative"
+                            .formatted(link.bytesPerSecond()));
         }
-        AccessDecider.within("characters of addresses, patterns, properties and certificates",
-                link.texts().mapToInt(String::length).sum(), MetadataLimits.LINK_LENGTH);
+        AccessDecider.within(
+                "characters of addresses, patterns, properties and certificates",
+                link.texts().mapToInt(String::length).sum(),
+                MetadataLimits.LINK_LENGTH);
         return link;
     }
 
@@ -120,10 +139,15 @@ final class LinkDecider {
             if (linked.state() != LinkState.FOLLOWING) {
                 records.addAll(LinkedTopicDecider.nextEpochs(topic, 0));
             } else if (step.deleteFollowing()) {
-                records.addAll(TopicDecider.delete(image, new MetadataCommand.DeleteTopic(topic.name(), topic.id())).orThrow());
+                records.addAll(
+                        TopicDecider.delete(
+                                        image,
+                                        new MetadataCommand.DeleteTopic(topic.name(), topic.id()))
+                                .orThrow());
             } else {
-                throw rejection("link '%1$s' still copies topic '%2$s': to keep the topic, first run mlog link cutover %1$s or mlog link failover %1$s"
-                        .formatted(step.link(), topic.name()));
+                throw rejection(
+                        "link '%1$s' still copies topic '%2$s': to keep the topic, first run mlog link cutover %1$s or mlog link failover %1$s"
+                                .formatted(step.link(), topic.name()));
             }
         }
         records.add(new MetadataRecord.LinkDeleted(step.link()));
@@ -142,8 +166,11 @@ final class LinkDecider {
                 recorded.add(edit);
             }
         }
-        List<MetadataRecord> records = new ArrayList<>(
-                AccessDecider.change(image, new MetadataCommand.ChangeAccess(applied, false)).orThrow());
+        List<MetadataRecord> records =
+                new ArrayList<>(
+                        AccessDecider.change(
+                                        image, new MetadataCommand.ChangeAccess(applied, false))
+                                .orThrow());
         records.add(new MetadataRecord.AccessCopied(step.link(), recorded));
         return records;
     }
@@ -154,18 +181,23 @@ final class LinkDecider {
             case AccessEdit.AddAcl(var acl) -> present.acls().contains(acl);
             case AccessEdit.RemoveAcl(var acl) -> !copied.acls().contains(acl);
             case AccessEdit.SetQuota set -> isLocalQuota(present, copied, set.entity(), set.key());
-            case AccessEdit.RemoveQuota(var entity, var key) -> isLocalQuota(present, copied, entity, key);
+            case AccessEdit.RemoveQuota(var entity, var key) ->
+                    isLocalQuota(present, copied, entity, key);
             case AccessEdit.SetCredential _, AccessEdit.RemoveCredential _ -> true;
         };
     }
 
-    private static boolean isLocalQuota(AccessImage present, AccessImage copied, QuotaEntity entity, QuotaKey key) {
+    private static boolean isLocalQuota(
+            AccessImage present, AccessImage copied, QuotaEntity entity, QuotaKey key) {
         Double value = present.quotas().getOrDefault(entity, Map.of()).get(key);
-        return value != null && !value.equals(copied.quotas().getOrDefault(entity, Map.of()).get(key));
+        return value != null
+                && !value.equals(copied.quotas().getOrDefault(entity, Map.of()).get(key));
     }
 
     private static List<MetadataRecord> moveGroups(MetadataImage image, LinkStep.MoveGroups step) {
-        Set<String> groups = new HashSet<>(image.links().movedGroupsOf(image.links().existing(step.link()).name()));
+        Set<String> groups =
+                new HashSet<>(
+                        image.links().movedGroupsOf(image.links().existing(step.link()).name()));
         groups.removeAll(step.remove());
         groups.addAll(step.add());
         AccessDecider.within("moved groups", groups.size(), MetadataLimits.MOVED_GROUPS);

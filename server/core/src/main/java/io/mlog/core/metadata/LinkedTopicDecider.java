@@ -43,9 +43,19 @@ final class LinkedTopicDecider {
             return List.of();
         }
         InternalTopics.refuse(step.name(), "a link cannot copy it");
-        List<MetadataRecord> records = startingAbove(image, step.sourceEpoch(),
-                TopicDecider.create(RestoreDecider.unlessRestoring(image),
-                        new MetadataCommand.CreateTopic(step.name(), step.topic(), step.partitions(), MetadataCommand.DEFAULT, List.of(), step.configs())));
+        List<MetadataRecord> records =
+                startingAbove(
+                        image,
+                        step.sourceEpoch(),
+                        TopicDecider.create(
+                                RestoreDecider.unlessRestoring(image),
+                                new MetadataCommand.CreateTopic(
+                                        step.name(),
+                                        step.topic(),
+                                        step.partitions(),
+                                        MetadataCommand.DEFAULT,
+                                        List.of(),
+                                        step.configs())));
         records.add(new LinkedTopicChanged(LinkedTopic.following(step.topic(), link)));
         return List.copyOf(records);
     }
@@ -57,15 +67,18 @@ final class LinkedTopicDecider {
         LinkedTopic linked = image.links().topics().get(topic.id());
         if (linked != null) {
             boolean same = linked.link().equals(link.name());
-            boolean adoptable = switch (linked.state()) {
-                case FOLLOWING -> same;
-                case PROMOTING -> false;
-                case PROMOTED -> true;
-                case FENCED -> same || linked.rolledBack();
-            };
+            boolean adoptable =
+                    switch (linked.state()) {
+                        case FOLLOWING -> same;
+                        case PROMOTING -> false;
+                        case PROMOTED -> true;
+                        case FENCED -> same || linked.rolledBack();
+                    };
             if (!adoptable) {
-                throw rejection("link '%s' cannot copy topic '%s', which is %s in link '%s'"
-                        .formatted(link.name(), topic.name(), linked.state(), linked.link()));
+                throw rejection(
+                        "link '%s' cannot copy topic '%s', which is %s in link '%s'"
+                                .formatted(
+                                        link.name(), topic.name(), linked.state(), linked.link()));
             }
             if (linked.state() == LinkState.FOLLOWING) {
                 return List.of();
@@ -80,15 +93,20 @@ final class LinkedTopicDecider {
     static List<MetadataRecord> fence(MetadataImage image, LinkStep.FenceFor step) {
         TopicImage topic = existing(image, step.topic());
         InternalTopics.refuse(topic.name(), "it cannot be fenced");
-        if (step.clusterId().isEmpty() || step.clusterId().length() > MetadataLimits.NAME_LENGTH || step.clusterId().equals(image.clusterId())) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST, "a fence needs the ID of another cluster");
+        if (step.clusterId().isEmpty()
+                || step.clusterId().length() > MetadataLimits.NAME_LENGTH
+                || step.clusterId().equals(image.clusterId())) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST, "a fence needs the ID of another cluster");
         }
         if (isFencedBy(image, topic, step.clusterId())) {
             return List.of();
         }
         // A fence would not stop the records that still arrive through a link.
         if (!image.links().isWritable(topic.id())) {
-            throw rejection("topic '%s' cannot be fenced, because %s".formatted(topic.name(), whyReadOnly(image, topic)));
+            throw rejection(
+                    "topic '%s' cannot be fenced, because %s"
+                            .formatted(topic.name(), whyReadOnly(image, topic)));
         }
         return fenceChange(topic, step.clusterId());
     }
@@ -103,8 +121,9 @@ final class LinkedTopicDecider {
     private static boolean isFencedBy(MetadataImage image, TopicImage topic, String clusterId) {
         String owner = image.links().fences().get(topic.id());
         if (owner != null && !owner.equals(clusterId)) {
-            throw rejection("topic '%s' is fenced for the cutover to cluster %s, so cluster %s cannot change its fence"
-                    .formatted(topic.name(), owner, clusterId));
+            throw rejection(
+                    "topic '%s' is fenced for the cutover to cluster %s, so cluster %s cannot change its fence"
+                            .formatted(topic.name(), owner, clusterId));
         }
         return owner != null;
     }
@@ -122,18 +141,31 @@ final class LinkedTopicDecider {
         }
         TopicImage topic = existing(image, step.topic());
         return switch (step) {
-            case LinkStep.AddPartitions add -> add.total() <= topic.partitions().size()
-                    ? List.of()
-                    : startingAbove(image, add.sourceEpoch(), TopicDecider.addPartitions(image, new MetadataCommand.CreatePartitions(topic.name(), add.total(), List.of())));
+            case LinkStep.AddPartitions add ->
+                    add.total() <= topic.partitions().size()
+                            ? List.of()
+                            : startingAbove(
+                                    image,
+                                    add.sourceEpoch(),
+                                    TopicDecider.addPartitions(
+                                            image,
+                                            new MetadataCommand.CreatePartitions(
+                                                    topic.name(), add.total(), List.of())));
             case LinkStep.SetConfigs set -> {
                 Map<String, String> configs = new HashMap<>(topic.configs());
                 configs.putAll(set.configs());
-                yield TopicConfigDecider.replace(image, new MetadataCommand.ReplaceTopicConfigs(topic.name(), configs)).orThrow();
+                yield TopicConfigDecider.replace(
+                                image,
+                                new MetadataCommand.ReplaceTopicConfigs(topic.name(), configs))
+                        .orThrow();
             }
-            case LinkStep.RaiseEpoch raise -> topic.partitions().stream()
-                    .filter(it -> LinkedTopic.needsHigherEpoch(it.leaderEpoch(), raise.sourceEpoch()))
-                    .map(it -> nextEpoch(topic.name(), it, above(raise.sourceEpoch())))
-                    .toList();
+            case LinkStep.RaiseEpoch raise ->
+                    topic.partitions().stream()
+                            .filter(it ->
+                                    LinkedTopic.needsHigherEpoch(
+                                            it.leaderEpoch(), raise.sourceEpoch()))
+                            .map(it -> nextEpoch(topic.name(), it, above(raise.sourceEpoch())))
+                            .toList();
             case LinkStep.Stop stop -> stop(topic, linked, stop);
             case LinkStep.Resume _ -> {
                 List<MetadataRecord> records = nextEpochs(topic, linked.stopped().keySet());
@@ -143,32 +175,49 @@ final class LinkedTopicDecider {
         };
     }
 
-    private static List<MetadataRecord> stop(TopicImage topic, LinkedTopic linked, LinkStep.Stop step) {
+    private static List<MetadataRecord> stop(
+            TopicImage topic, LinkedTopic linked, LinkStep.Stop step) {
         PartitionImage partition = partition(topic, step.partition());
         if (partition.leaderEpoch() != step.leaderEpoch() || !linked.copies(step.partition())) {
             return List.of();
         }
         // The message can quote the source.
-        String message = step.stop().message().codePoints().limit(MAX_MESSAGE_LENGTH).mapToObj(Character::toString).collect(Collectors.joining());
+        String message =
+                step.stop()
+                        .message()
+                        .codePoints()
+                        .limit(MAX_MESSAGE_LENGTH)
+                        .mapToObj(Character::toString)
+                        .collect(Collectors.joining());
         Map<Integer, LinkedTopic.Stop> stopped = new HashMap<>(linked.stopped());
-        stopped.put(step.partition(), new LinkedTopic.Stop(step.stop().cause(), step.stop().offset(), message));
-        return List.of(nextEpoch(topic.name(), partition, 0), new LinkedTopicChanged(linked.withStopped(stopped)));
+        stopped.put(
+                step.partition(),
+                new LinkedTopic.Stop(step.stop().cause(), step.stop().offset(), message));
+        return List.of(
+                nextEpoch(topic.name(), partition, 0),
+                new LinkedTopicChanged(linked.withStopped(stopped)));
     }
 
     /** The image, if clients may add partitions to the topic. */
     static MetadataImage unlessReadOnly(MetadataImage image, String name) {
         TopicImage topic = TopicDecider.existing(image, name);
         if (!image.links().isWritable(topic.id())) {
-            throw rejection("partitions cannot be added to topic '%s', because %s: add them in the cluster that accepts the topic's writes"
-                    .formatted(name, whyReadOnly(image, topic)));
+            throw rejection(
+                    "partitions cannot be added to topic '%s', because %s: add them in the cluster that accepts the topic's writes"
+                            .formatted(name, whyReadOnly(image, topic)));
         }
         return image;
     }
 
     private static String whyReadOnly(MetadataImage image, TopicImage topic) {
-        return image.links().fencedBy(topic.id())
+        return image.links()
+                .fencedBy(topic.id())
                 .map(cluster -> "it is fenced for the cutover to cluster " + cluster)
-                .or(() -> image.links().topic(topic.id()).map(it -> "it is %s in link '%s'".formatted(it.state(), it.link())))
+                .or(() ->
+                        image.links()
+                                .topic(topic.id())
+                                .map(it ->
+                                        "it is %s in link '%s'".formatted(it.state(), it.link())))
                 .orElseThrow();
     }
 
@@ -178,25 +227,31 @@ final class LinkedTopicDecider {
         if (linked == null) {
             return;
         }
-        String unfinished = switch (linked.state()) {
-            case FOLLOWING -> linked.sourceFence().isPresent() ? "cutover" : null;
-            case PROMOTING -> "failover";
-            case PROMOTED -> null;
-            case FENCED -> linked.rolledBack() ? null : "rollback";
-        };
+        String unfinished =
+                switch (linked.state()) {
+                    case FOLLOWING -> linked.sourceFence().isPresent() ? "cutover" : null;
+                    case PROMOTING -> "failover";
+                    case PROMOTED -> null;
+                    case FENCED -> linked.rolledBack() ? null : "rollback";
+                };
         if (unfinished != null) {
-            throw rejection("%1$s cannot be deleted, because the %2$s of topic '%3$s' is unfinished: first run mlog link %2$s %4$s"
-                    .formatted(deleted, unfinished, topic.name(), linked.link()));
+            throw rejection(
+                    "%1$s cannot be deleted, because the %2$s of topic '%3$s' is unfinished: first run mlog link %2$s %4$s"
+                            .formatted(deleted, unfinished, topic.name(), linked.link()));
         }
     }
 
     static TopicImage existing(MetadataImage image, TopicId id) {
-        return image.topic(id).orElseThrow(() -> new MlogException(ErrorCode.UNKNOWN_TOPIC_ID, "no topic has the ID " + id));
+        return image.topic(id)
+                .orElseThrow(() ->
+                        new MlogException(ErrorCode.UNKNOWN_TOPIC_ID, "no topic has the ID " + id));
     }
 
     private static PartitionImage partition(TopicImage topic, int index) {
         if (index < 0 || index >= topic.partitions().size()) {
-            throw new MlogException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "topic '%s' has no partition %d".formatted(topic.name(), index));
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic '%s' has no partition %d".formatted(topic.name(), index));
         }
         return topic.partitions().get(index);
     }
@@ -210,7 +265,8 @@ final class LinkedTopicDecider {
 
     static List<MetadataRecord> nextEpochs(TopicImage topic, Set<Integer> partitions) {
         List<MetadataRecord> records = new ArrayList<>();
-        new TreeSet<>(partitions).forEach(index -> records.add(nextEpoch(topic.name(), partition(topic, index), 0)));
+        new TreeSet<>(partitions)
+                .forEach(index -> records.add(nextEpoch(topic.name(), partition(topic, index), 0)));
         return records;
     }
 
@@ -222,12 +278,18 @@ final class LinkedTopicDecider {
                 partition.partitionEpoch() + 1);
     }
 
-    private static List<MetadataRecord> startingAbove(MetadataImage image, int sourceEpoch, Decision creation) {
+    private static List<MetadataRecord> startingAbove(
+            MetadataImage image, int sourceEpoch, Decision creation) {
         int first = image.links().firstEpoch();
         List<MetadataRecord> records = new ArrayList<>(creation.orThrow());
         for (MetadataRecord record : creation.orThrow()) {
             if (record instanceof MetadataRecord.PartitionCreated(var topic, var partition)) {
-                records.add(new MetadataRecord.LeaderChange(new TopicPartition(topic, partition.partition()), partition.leader(), Math.max(first, above(sourceEpoch)), first));
+                records.add(
+                        new MetadataRecord.LeaderChange(
+                                new TopicPartition(topic, partition.partition()),
+                                partition.leader(),
+                                Math.max(first, above(sourceEpoch)),
+                                first));
             }
         }
         return records;
@@ -235,7 +297,9 @@ final class LinkedTopicDecider {
 
     private static int above(int sourceEpoch) {
         if (sourceEpoch > MAX_SOURCE_EPOCH) {
-            throw rejection("the source has leader epoch %d, but a link supports at most %d".formatted(sourceEpoch, MAX_SOURCE_EPOCH));
+            throw rejection(
+                    "the source has leader epoch %d, but a link supports at most %d"
+                            .formatted(sourceEpoch, MAX_SOURCE_EPOCH));
         }
         return Math.max(0, sourceEpoch) + LinkedTopic.EPOCH_MARGIN;
     }

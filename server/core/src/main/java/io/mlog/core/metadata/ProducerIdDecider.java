@@ -27,7 +27,10 @@ final class ProducerIdDecider {
             LevelDecider.require(image, MetadataLevel.LINKS);
         }
         // Only the first block moves the cluster, so that a link knows if shared IDs are in use.
-        long first = command.ownRange() && image.nextProducerId() == 0 ? ProducerIdRange.nextOwn(image) : image.nextProducerId();
+        long first =
+                command.ownRange() && image.nextProducerId() == 0
+                        ? ProducerIdRange.nextOwn(image)
+                        : image.nextProducerId();
         return new Decision.Accepted(
                 List.of(new ProducerIdsAllocated(Math.addExact(first, count))),
                 after -> new Outcome.ProducerIds(first, count));

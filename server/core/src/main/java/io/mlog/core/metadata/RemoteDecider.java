@@ -59,7 +59,9 @@ final class RemoteDecider {
                     change instanceof RemoteChange.Truncated
                             && truncation(image, partition).isPresent();
             if (endsTruncation) {
-                truncated.computeIfAbsent(partition.topicId(), _ -> new HashSet<>()).add(partition.partition());
+                truncated
+                        .computeIfAbsent(partition.topicId(), _ -> new HashSet<>())
+                        .add(partition.partition());
             }
             if (endsTruncation || change instanceof RemoteChange.Rebuilt) {
                 rebuilt.add(partition);
@@ -79,7 +81,8 @@ final class RemoteDecider {
      * Extends a truncation to the whole log if its tail may have left traces before it (R16):
      * compaction removes replaced keys, and objects record the outcomes of transactions.
      */
-    static LinkedTopic.Truncation widen(LinkedTopic.Truncation wanted, TopicImage topic, RemoteLog remote) {
+    static LinkedTopic.Truncation widen(
+            LinkedTopic.Truncation wanted, TopicImage topic, RemoteLog remote) {
         return isCompacted(topic.configs()) || !remote.isEmpty() || remote.end() > wanted.offset()
                 ? new LinkedTopic.Truncation(0, wanted.saveFrom())
                 : wanted;
@@ -93,7 +96,8 @@ final class RemoteDecider {
                 .map(LinkedTopic.Truncation::offset);
     }
 
-    private static MetadataRecord withoutTruncations(MetadataImage image, TopicId id, Set<Integer> done) {
+    private static MetadataRecord withoutTruncations(
+            MetadataImage image, TopicId id, Set<Integer> done) {
         LinkedTopic topic = image.links().topic(id).orElseThrow();
         Map<Integer, LinkedTopic.Truncation> pending = new HashMap<>(topic.truncations());
         pending.keySet().removeAll(done);
@@ -127,7 +131,8 @@ final class RemoteDecider {
                             : present;
             case RemoteChange.Truncated _ -> {
                 long end = truncation(image, change.partition()).orElse(Long.MAX_VALUE);
-                yield present.withGaps(present.gaps().stream().filter(gap -> gap.to() <= end).toList());
+                yield present.withGaps(
+                        present.gaps().stream().filter(gap -> gap.to() <= end).toList());
             }
             case RemoteChange.Released _ -> {
                 LevelDecider.require(image, MetadataLevel.SAFEGUARDS);

@@ -50,7 +50,16 @@ public record PartitionView(
             List<Integer> eligible,
             int minIsr,
             Map<Integer, Long> liveBoots) {
-        this(leader, leaderEpoch, partitionEpoch, replicas, isr, eligible, minIsr, liveBoots, LinkView.Writable.UNLINKED);
+        this(
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                isr,
+                eligible,
+                minIsr,
+                liveBoots,
+                LinkView.Writable.UNLINKED);
     }
 
     /** A partition without eligible replicas outside its ISR. */

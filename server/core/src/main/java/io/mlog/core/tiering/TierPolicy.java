@@ -15,7 +15,12 @@ import java.util.Optional;
  * @param retains whether total retention is suspended, as it is for a linked topic
  */
 public record TierPolicy(
-        TopicSettings topic, boolean uploads, boolean keptLocally, long uploadMs, int objectBytes, boolean retains) {
+        TopicSettings topic,
+        boolean uploads,
+        boolean keptLocally,
+        long uploadMs,
+        int objectBytes,
+        boolean retains) {
 
     /** The size of a full object on a broker. Objects of this size need no multipart upload. */
     public static final int OBJECT_BYTES = 64 << 20;

@@ -35,18 +35,40 @@ class CopyRulesTest {
         "an old message format,                  0,  50,  3, -1, -1, WITHOUT_EPOCHS",
         "an old message format without its tail, 0,  49,  3, -1, -1, DIVERGED"
     })
-    void aLogThatEndsAtOffset50InEpoch3IsComparedByItsEpoch(String situation, long start, long end, int epoch, long epochEnd, int endedEpoch, Comparison expected) {
-        assertThat(CopyRules.compare(at(50, 3), start, at(end, epoch), at(epochEnd, endedEpoch))).as(situation).isEqualTo(expected);
+    void aLogThatEndsAtOffset50InEpoch3IsComparedByItsEpoch(
+            String situation,
+            long start,
+            long end,
+            int epoch,
+            long epochEnd,
+            int endedEpoch,
+            Comparison expected) {
+        assertThat(CopyRules.compare(at(50, 3), start, at(end, epoch), at(epochEnd, endedEpoch)))
+                .as(situation)
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 25, 20, false", "20, 25, 20, false", "20, 20, 40, false", "19, 25, 20, true", "20, 21, 21, true"})
-    void aCopyIsOvertakenOnlyIfItsNextBatchIsDeleted(long logEnd, long start, long first, boolean expected) {
+    @CsvSource({
+        "0, 25, 20, false",
+        "20, 25, 20, false",
+        "20, 20, 40, false",
+        "19, 25, 20, true",
+        "20, 21, 21, true"
+    })
+    void aCopyIsOvertakenOnlyIfItsNextBatchIsDeleted(
+            long logEnd, long start, long first, boolean expected) {
         assertThat(CopyRules.isOvertaken(logEnd, start, first)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 9, false, ALREADY_COPIED", "10, 10, false, NEXT", "11, 20, true, AFTER_HOLE", "9, 10, true, NEXT", "9, 10, false, OVERLAPS"})
+    @CsvSource({
+        "0, 9, false, ALREADY_COPIED",
+        "10, 10, false, NEXT",
+        "11, 20, true, AFTER_HOLE",
+        "9, 10, true, NEXT",
+        "9, 10, false, OVERLAPS"
+    })
     void onlyAGapBatchMayOverlapTheLogEnd(long base, long last, boolean gap, Placement expected) {
         assertThat(CopyRules.place(10, base, last, gap)).isEqualTo(expected);
     }
@@ -60,9 +82,16 @@ class CopyRulesTest {
             for (int to = from + 1; to < epochs.size(); to++) {
                 for (int nextEpoch : List.of(epochs.get(to), epochs.getLast())) {
                     List<Integer> copied = new ArrayList<>(epochs.subList(0, from));
-                    for (Gap gap : CopyRules.gaps(at(from, from == 0 ? -1 : epochs.get(from - 1)), 0, at(to, nextEpoch), source(starts))) {
+                    for (Gap gap :
+                            CopyRules.gaps(
+                                    at(from, from == 0 ? -1 : epochs.get(from - 1)),
+                                    0,
+                                    at(to, nextEpoch),
+                                    source(starts))) {
                         assertThat(gap.endOffset()).isGreaterThan(copied.size());
-                        copied.addAll(Collections.nCopies((int) gap.endOffset() - copied.size(), gap.leaderEpoch()));
+                        copied.addAll(
+                                Collections.nCopies(
+                                        (int) gap.endOffset() - copied.size(), gap.leaderEpoch()));
                     }
                     assertThat(copied).isEqualTo(epochs.subList(0, to));
                 }
@@ -76,14 +105,16 @@ class CopyRulesTest {
                 .containsExactly(new Gap(25, 0), new Gap(30, 4), new Gap(40, 6));
         assertThat(CopyRules.gaps(at(10, 2), 0, at(40, 1_000_000), source(Map.of(1_000_000, 30))))
                 .containsExactly(new Gap(30, 2), new Gap(40, 1_000_000));
-        assertThat(CopyRules.gaps(at(10, 0), 0, at(40, 6), _ -> EpochEnd.NONE)).containsExactly(new Gap(40, 0));
+        assertThat(CopyRules.gaps(at(10, 0), 0, at(40, 6), _ -> EpochEnd.NONE))
+                .containsExactly(new Gap(40, 0));
     }
 
     @Test
     void aHoleWithinOneEpochOrBelowTheLogStartNeedsNoRequest() {
-        IntFunction<OffsetAndEpoch> none = _ -> {
-            throw new AssertionError("a request was sent");
-        };
+        IntFunction<OffsetAndEpoch> none =
+                _ -> {
+                    throw new AssertionError("a request was sent");
+                };
         assertThat(CopyRules.gaps(at(10, 3), 0, at(40, 3), none)).containsExactly(new Gap(40, 3));
         assertThat(CopyRules.gaps(at(0, -1), 25, at(20, 3), none)).containsExactly(new Gap(20, 0));
     }
@@ -101,7 +132,9 @@ class CopyRulesTest {
         AtomicInteger requests = new AtomicInteger();
         return epoch -> {
             assertThat(requests.incrementAndGet()).isLessThanOrEqualTo(starts.size() + 1);
-            return at(sorted.higherEntry(epoch).getValue(), Objects.requireNonNullElse(sorted.floorKey(epoch), epoch));
+            return at(
+                    sorted.higherEntry(epoch).getValue(),
+                    Objects.requireNonNullElse(sorted.floorKey(epoch), epoch));
         };
     }
 

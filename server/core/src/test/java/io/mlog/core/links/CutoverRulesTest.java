@@ -25,7 +25,8 @@ class CutoverRulesTest {
     @Test
     void aWriteToAnyPartitionRestartsTheQuietTimeEvenIfItIsCopied() {
         at(0, copied(FIRST, 5), copied(SECOND, 5));
-        assertThat(at(1000, copied(FIRST, 5), copied(SECOND, 6)).orElseThrow()).contains("orders-1", "from 5 to 6");
+        assertThat(at(1000, copied(FIRST, 5), copied(SECOND, 6)).orElseThrow())
+                .contains("orders-1", "from 5 to 6");
         assertThat(at(1999, copied(FIRST, 5), copied(SECOND, 6))).isPresent();
         assertThat(at(2000, copied(FIRST, 5), copied(SECOND, 6))).isEmpty();
     }
@@ -45,10 +46,14 @@ class CutoverRulesTest {
     @Test
     void anyDifferenceBetweenTheEndsPreventsThePromotion() {
         at(0, copied(FIRST, 5));
-        assertThat(at(1000, new Ends(FIRST, 5, 4, 4, 4)).orElseThrow()).contains("copied up to offset 4");
-        assertThat(at(1000, new Ends(FIRST, 5, 5, 6, 6)).orElseThrow()).contains("has lost records");
-        assertThat(at(1000, new Ends(FIRST, 5, 3, 5, 5)).orElseThrow()).contains("open transaction at offset 3");
-        assertThat(at(1000, new Ends(FIRST, 5, 5, 5, 2)).orElseThrow()).contains("open transaction at offset 2");
+        assertThat(at(1000, new Ends(FIRST, 5, 4, 4, 4)).orElseThrow())
+                .contains("copied up to offset 4");
+        assertThat(at(1000, new Ends(FIRST, 5, 5, 6, 6)).orElseThrow())
+                .contains("has lost records");
+        assertThat(at(1000, new Ends(FIRST, 5, 3, 5, 5)).orElseThrow())
+                .contains("open transaction at offset 3");
+        assertThat(at(1000, new Ends(FIRST, 5, 5, 5, 2)).orElseThrow())
+                .contains("open transaction at offset 2");
     }
 
     @Test
@@ -60,7 +65,8 @@ class CutoverRulesTest {
     @Test
     void transactionsTieTopicsTogetherTransitively() {
         List<Set<String>> producers = List.of(Set.of("b", "c"), Set.of("a", "b"), Set.of("x", "y"));
-        assertThat(CutoverRules.sharingTransactions(List.of("a"), producers)).containsExactly("b", "c");
+        assertThat(CutoverRules.sharingTransactions(List.of("a"), producers))
+                .containsExactly("b", "c");
         assertThat(CutoverRules.sharingTransactions(List.of("x", "y"), producers)).isEmpty();
     }
 

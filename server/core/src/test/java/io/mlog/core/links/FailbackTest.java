@@ -17,10 +17,12 @@ class FailbackTest {
             for (long sourceEnd : List.of(divergence, divergence + 1, 500L)) {
                 long expected = divergence;
                 Failback failback = new Failback(3, sourceEnd, 5, 70 + GAP, true);
-                assertThat(failback.divergence(offset -> {
-                    assertThat(offset).isBetween(5L, Math.min(70, sourceEnd) - 1);
-                    return offset < expected;
-                })).isEqualTo(expected);
+                assertThat(
+                                failback.divergence(offset -> {
+                                    assertThat(offset).isBetween(5L, Math.min(70, sourceEnd) - 1);
+                                    return offset < expected;
+                                }))
+                        .isEqualTo(expected);
             }
         }
     }
@@ -32,20 +34,23 @@ class FailbackTest {
         List<Long> reads = new ArrayList<>();
         assertThat(failback.divergence(reads::add)).isEqualTo(end);
         assertThat(reads).hasSize(1);
-        assertThat(failback.divergence(offset -> reads.add(offset) && offset < 12_345)).isEqualTo(12_345);
+        assertThat(failback.divergence(offset -> reads.add(offset) && offset < 12_345))
+                .isEqualTo(12_345);
         assertThat(reads).hasSizeLessThan(90);
     }
 
     @Test
     void savesTheWholeLogIfNoCommonRecordIsLeft() {
         Failback failback = new Failback(10, 100, 95 + GAP, 90 + GAP, true);
-        assertThat(failback.truncation(failback.divergence(_ -> true), false)).contains(new Truncation(0, 10));
+        assertThat(failback.truncation(failback.divergence(_ -> true), false))
+                .contains(new Truncation(0, 10));
     }
 
     @Test
     void savesTheWritesAfterACutover() {
         Failback failback = new Failback(0, 103, 0, 100, false);
-        assertThat(failback.truncation(failback.divergence(_ -> true), false)).contains(new Truncation(100, 100));
+        assertThat(failback.truncation(failback.divergence(_ -> true), false))
+                .contains(new Truncation(100, 100));
     }
 
     @Test
@@ -53,6 +58,7 @@ class FailbackTest {
         Failback unchanged = new Failback(0, 100, 100, 100, false);
         assertThat(unchanged.truncation(unchanged.divergence(_ -> false), false)).isEmpty();
         assertThat(unchanged.truncation(100, true)).contains(new Truncation(0, 100));
-        assertThat(new Failback(0, 100, 101, 100, false).truncation(100, false)).contains(new Truncation(0, 100));
+        assertThat(new Failback(0, 100, 101, 100, false).truncation(100, false))
+                .contains(new Truncation(0, 100));
     }
 }

@@ -19,56 +19,86 @@ class OffsetCopyTest {
     private static final TopicPartition B = new TopicPartition("b", 0);
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '|', textBlock = """
-            # case | promoted | moved before | source was | source | local was | local | moved | commit
-            first copy                       | false | false |   | 5 |   | -1 | false | 5
-            no change                        | false | false | 5 | 5 | 5 | 5  | false |
-            reset on the source              | false | false | 5 | 2 | 5 | 5  | false | 2
-            local commit                     | false | false | 5 | 6 | 5 | 9  | true  |
-            moved early                      | false | true  | 5 | 5 | 9 | 9  | true  |
-            moved early, new controller      | false | true  |   | 5 |   | 9  | true  |
-            local trial                      | false | true  | 5 | 6 | 9 | 9  | false | 6
-            deleted after a trial            | false | true  | 5 | 5 | 9 | -1 | false | 5
-            old offset under a reverse link  | false | false |   | 5 |   | 9  | false | 5
-            still on the source              | true  | false | 5 | 6 | 5 | 5  | false | 6
-            the same, new controller         | true  | false |   | 6 |   | 5  | false | 6
-            local reset                      | true  | false | 5 | 5 | 5 | 1  | true  |
-            local deletion                   | true  | false | 5 | 5 | 5 | -1 | true  |
-            local progress, new controller   | true  | false |   | 5 |   | 9  | true  |
-            late commit on the source        | true  | true  | 5 | 8 | 1 | 1  | true  |
-            """)
-    void aGroupFollowsTheSourceUntilItMoves(String name, boolean promoted, boolean movedBefore, @Nullable Long sourceWas, long source,
-            @Nullable Long localWas, long local, boolean moved, @Nullable Long commit) {
-        Optional<Seen> seen = sourceWas == null || localWas == null ? Optional.empty() : Optional.of(new Seen(sourceWas, localWas, localWas));
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # case | promoted | moved before | source was | source | local was | local | moved | commit
+                    first copy                       | false | false |   | 5 |   | -1 | false | 5
+                    no change                        | false | false | 5 | 5 | 5 | 5  | false |
+                    reset on the source              | false | false | 5 | 2 | 5 | 5  | false | 2
+                    local commit                     | false | false | 5 | 6 | 5 | 9  | true  |
+                    moved early                      | false | true  | 5 | 5 | 9 | 9  | true  |
+                    moved early, new controller      | false | true  |   | 5 |   | 9  | true  |
+                    local trial                      | false | true  | 5 | 6 | 9 | 9  | false | 6
+                    deleted after a trial            | false | true  | 5 | 5 | 9 | -1 | false | 5
+                    old offset under a reverse link  | false | false |   | 5 |   | 9  | false | 5
+                    still on the source              | true  | false | 5 | 6 | 5 | 5  | false | 6
+                    the same, new controller         | true  | false |   | 6 |   | 5  | false | 6
+                    local reset                      | true  | false | 5 | 5 | 5 | 1  | true  |
+                    local deletion                   | true  | false | 5 | 5 | 5 | -1 | true  |
+                    local progress, new controller   | true  | false |   | 5 |   | 9  | true  |
+                    late commit on the source        | true  | true  | 5 | 8 | 1 | 1  | true  |
+                    """)
+    void aGroupFollowsTheSourceUntilItMoves(
+            String name,
+            boolean promoted,
+            boolean movedBefore,
+            @Nullable Long sourceWas,
+            long source,
+            @Nullable Long localWas,
+            long local,
+            boolean moved,
+            @Nullable Long commit) {
+        Optional<Seen> seen =
+                sourceWas == null || localWas == null
+                        ? Optional.empty()
+                        : Optional.of(new Seen(sourceWas, localWas, localWas));
 
-        assertThat(OffsetCopy.decide(movedBefore, false, List.of(new Partition(A, promoted, 100, at(source), at(local), seen))))
-                .as(name).isEqualTo(new OffsetCopy(moved, commit == null ? Map.of() : Map.of(A, at(commit))));
+        assertThat(
+                        OffsetCopy.decide(
+                                movedBefore,
+                                false,
+                                List.of(
+                                        new Partition(
+                                                A, promoted, 100, at(source), at(local), seen))))
+                .as(name)
+                .isEqualTo(
+                        new OffsetCopy(moved, commit == null ? Map.of() : Map.of(A, at(commit))));
     }
 
     @Test
     void onlyACappedOffsetLosesItsEpoch() {
-        List<Partition> partitions = List.of(
-                new Partition(A, false, 7, at(7), Offset.ABSENT, Optional.empty()),
-                new Partition(B, false, 7, at(8), Offset.ABSENT, Optional.empty()));
+        List<Partition> partitions =
+                List.of(
+                        new Partition(A, false, 7, at(7), Offset.ABSENT, Optional.empty()),
+                        new Partition(B, false, 7, at(8), Offset.ABSENT, Optional.empty()));
 
-        assertThat(OffsetCopy.decide(false, false, partitions).commits()).isEqualTo(Map.of(A, at(7), B, new Offset(7, -1, "note")));
-        assertThat(OffsetCopy.decide(false, true, partitions)).isEqualTo(new OffsetCopy(true, Map.of()));
+        assertThat(OffsetCopy.decide(false, false, partitions).commits())
+                .isEqualTo(Map.of(A, at(7), B, new Offset(7, -1, "note")));
+        assertThat(OffsetCopy.decide(false, true, partitions))
+                .isEqualTo(new OffsetCopy(true, Map.of()));
     }
 
     @Test
     void anUnconfirmedCommitOfTheLinkIsNoLocalCommit() {
-        Partition partition = new Partition(A, true, 100, at(8), at(6), Optional.of(new Seen(6, 5, 6)));
+        Partition partition =
+                new Partition(A, true, 100, at(8), at(6), Optional.of(new Seen(6, 5, 6)));
 
-        assertThat(OffsetCopy.decide(false, false, List.of(partition))).isEqualTo(new OffsetCopy(false, Map.of(A, at(8))));
+        assertThat(OffsetCopy.decide(false, false, List.of(partition)))
+                .isEqualTo(new OffsetCopy(false, Map.of(A, at(8))));
     }
 
     @Test
     void afterAPartialCutoverAMovedGroupFollowsOnlyInTheOtherTopics() {
-        List<Partition> partitions = List.of(
-                new Partition(A, true, 100, at(5), at(200), Optional.of(new Seen(5, 200, 200))),
-                new Partition(B, false, 100, at(8), at(6), Optional.of(new Seen(6, 6, 6))));
+        List<Partition> partitions =
+                List.of(
+                        new Partition(
+                                A, true, 100, at(5), at(200), Optional.of(new Seen(5, 200, 200))),
+                        new Partition(B, false, 100, at(8), at(6), Optional.of(new Seen(6, 6, 6))));
 
-        assertThat(OffsetCopy.decide(true, false, partitions)).isEqualTo(new OffsetCopy(true, Map.of(B, at(8))));
+        assertThat(OffsetCopy.decide(true, false, partitions))
+                .isEqualTo(new OffsetCopy(true, Map.of(B, at(8))));
     }
 
     private static Offset at(long offset) {

@@ -27,28 +27,44 @@ final class SourceConfigsTest {
         "leader.replication.throttled.replicas, *, true, '',",
         "cleanup.policy, 'compact, delete', true, delete, 'compact,delete'"
     })
-    void effectiveValuesAreCopiedOnceExceptLocalDecisionsAndTheFence(String name, String value, boolean own, String local, @Nullable String stored) {
-        SourceConfigs configs = new SourceConfigs(Map.of(name, value), own ? Set.of(name) : Set.of());
+    void effectiveValuesAreCopiedOnceExceptLocalDecisionsAndTheFence(
+            String name, String value, boolean own, String local, @Nullable String stored) {
+        SourceConfigs configs =
+                new SourceConfigs(Map.of(name, value), own ? Set.of(name) : Set.of());
         Map<String, String> changes = configs.changes(Map.of(), Map.of(name, local));
 
         assertThat(changes.get(name)).isEqualTo(stored);
-        assertThat(configs.changes(changes, Map.of(name, changes.getOrDefault(name, local)))).isEmpty();
+        assertThat(configs.changes(changes, Map.of(name, changes.getOrDefault(name, local))))
+                .isEmpty();
         assertThat(configs.unsupported()).isEmpty();
     }
 
     @Test
     void theOldTimestampLimitAppliesUnlessItsSuccessorIsSet() {
-        SourceConfigs configs = new SourceConfigs(
-                Map.of("message.timestamp.difference.max.ms", "9", "message.timestamp.before.max.ms", "5"), Set.of());
+        SourceConfigs configs =
+                new SourceConfigs(
+                        Map.of(
+                                "message.timestamp.difference.max.ms",
+                                "9",
+                                "message.timestamp.before.max.ms",
+                                "5"),
+                        Set.of());
 
         assertThat(configs.changes(Map.of(), Map.of()))
-                .isEqualTo(Map.of("message.timestamp.before.max.ms", "5", "message.timestamp.after.max.ms", "9"));
+                .isEqualTo(
+                        Map.of(
+                                "message.timestamp.before.max.ms",
+                                "5",
+                                "message.timestamp.after.max.ms",
+                                "9"));
     }
 
     @Test
     void unsupportedConfigsInUseAreReportedInsteadOfCopied() {
-        SourceConfigs configs = new SourceConfigs(
-                Map.of("vendor.set", "1", "vendor.default", "1", "segment.bytes", "14"), Set.of("vendor.set"));
+        SourceConfigs configs =
+                new SourceConfigs(
+                        Map.of("vendor.set", "1", "vendor.default", "1", "segment.bytes", "14"),
+                        Set.of("vendor.set"));
 
         assertThat(configs.changes(Map.of(), Map.of())).isEmpty();
         assertThat(configs.unsupported()).containsExactly("segment.bytes", "vendor.set");

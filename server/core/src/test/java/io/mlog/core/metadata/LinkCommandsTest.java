@@ -46,19 +46,22 @@ class LinkCommandsTest {
     private static final TopicId ORDERS = new TopicId(1, 2);
     private static final Link OLD = link("old", "kafka");
     private static final List<Long> ENDS = List.of(10L, 20L);
-    private static final Fence FENCE = new Fence(LinkedTopic.FenceMethod.MESSAGE_SIZE, Optional.of("5000"));
-    private static final LinkStep ADD = new LinkStep.AddTopic("old", "orders", ORDERS, 2, Map.of("retention.ms", "9"), 7);
+    private static final Fence FENCE =
+            new Fence(LinkedTopic.FenceMethod.MESSAGE_SIZE, Optional.of("5000"));
+    private static final LinkStep ADD =
+            new LinkStep.AddTopic("old", "orders", ORDERS, 2, Map.of("retention.ms", "9"), 7);
     private static final LinkStep CUT_OVER = new LinkStep.CutOver(ORDERS, ENDS, false);
-    private static final Map<String, LinkStep> STEPS = Map.of(
-            "cutover", CUT_OVER,
-            "failover", new LinkStep.BeginFailover(ORDERS),
-            "promote", new LinkStep.FinishFailover(ORDERS, ENDS),
-            "rollback", new LinkStep.BeginRollback(ORDERS),
-            "abort", new LinkStep.AbortRollback(ORDERS),
-            "finish", new LinkStep.FinishRollback(ORDERS),
-            "adopt", new LinkStep.AdoptTopic("old", ORDERS, 7),
-            "recopy", new LinkStep.Recopy(ORDERS, Map.of(1, new Truncation(5, 5))),
-            "fence", new LinkStep.RecordFence(ORDERS, FENCE));
+    private static final Map<String, LinkStep> STEPS =
+            Map.of(
+                    "cutover", CUT_OVER,
+                    "failover", new LinkStep.BeginFailover(ORDERS),
+                    "promote", new LinkStep.FinishFailover(ORDERS, ENDS),
+                    "rollback", new LinkStep.BeginRollback(ORDERS),
+                    "abort", new LinkStep.AbortRollback(ORDERS),
+                    "finish", new LinkStep.FinishRollback(ORDERS),
+                    "adopt", new LinkStep.AdoptTopic("old", ORDERS, 7),
+                    "recopy", new LinkStep.Recopy(ORDERS, Map.of(1, new Truncation(5, 5))),
+                    "fence", new LinkStep.RecordFence(ORDERS, FENCE));
 
     private Commands cluster = Commands.clusterOf(3);
 
@@ -67,8 +70,17 @@ class LinkCommandsTest {
     }
 
     static Link link(String name, String source) {
-        return new Link(name, source, false, List.of(new HostPort("127.0.0.1", 9092)), Map.of("security.protocol", "SSL"),
-                new Link.Secrets("Y2lwaGVy"), List.of("orders.*"), List.of("tmp"), 1000, false);
+        return new Link(
+                name,
+                source,
+                false,
+                List.of(new HostPort("127.0.0.1", 9092)),
+                Map.of("security.protocol", "SSL"),
+                new Link.Secrets("Y2lwaGVy"),
+                List.of("orders.*"),
+                List.of("tmp"),
+                1000,
+                false);
     }
 
     @ParameterizedTest
@@ -90,7 +102,16 @@ class LinkCommandsTest {
         int highest = Collections.max(epochs());
         var expected = List.of(row.split(" +")).iterator();
 
-        for (String step : List.of("cutover", "failover", "promote", "rollback", "abort", "finish", "adopt", "recopy")) {
+        for (String step :
+                List.of(
+                        "cutover",
+                        "failover",
+                        "promote",
+                        "rollback",
+                        "abort",
+                        "finish",
+                        "adopt",
+                        "recopy")) {
             cluster = Commands.from(start);
             String state = expected.next();
             if (state.equals("-")) {
@@ -110,12 +131,15 @@ class LinkCommandsTest {
         assertThat(cluster.topic("orders").id()).isEqualTo(ORDERS);
         assertThat(cluster.topic("orders").replicationFactor()).isEqualTo(3);
 
-        done(new LinkStep.AddPartitions(ORDERS, 3, 300_000), new LinkStep.RaiseEpoch(ORDERS, 300_000));
+        done(
+                new LinkStep.AddPartitions(ORDERS, 3, 300_000),
+                new LinkStep.RaiseEpoch(ORDERS, 300_000));
         assertThat(epochs()).containsExactly(1_000_007, 1_000_007, 1_300_000);
 
         done(new LinkStep.RaiseEpoch(ORDERS, 600_000));
         assertThat(epochs()).containsExactly(1_600_000, 1_600_000, 1_300_000);
-        assertThat(rejected(new LinkStep.RaiseEpoch(ORDERS, Integer.MAX_VALUE))).contains("at most");
+        assertThat(rejected(new LinkStep.RaiseEpoch(ORDERS, Integer.MAX_VALUE)))
+                .contains("at most");
 
         play("failover");
         assertThat(epochs()).containsOnly(linked().promotionEpoch());
@@ -126,9 +150,14 @@ class LinkCommandsTest {
         done(new LinkStep.SetConfigs(ORDERS, Map.of("retention.bytes", "8")), CUT_OVER);
         TopicImage promoted = cluster.topic("orders");
 
-        done(ADD, new LinkStep.SetConfigs(ORDERS, Map.of("retention.ms", "1")), new LinkStep.AddPartitions(ORDERS, 9, 0), stop());
+        done(
+                ADD,
+                new LinkStep.SetConfigs(ORDERS, Map.of("retention.ms", "1")),
+                new LinkStep.AddPartitions(ORDERS, 9, 0),
+                stop());
 
-        assertThat(promoted.configs()).isEqualTo(Map.of("retention.ms", "9", "retention.bytes", "8"));
+        assertThat(promoted.configs())
+                .isEqualTo(Map.of("retention.ms", "9", "retention.bytes", "8"));
         assertThat(cluster.topic("orders")).isEqualTo(promoted);
         assertThat(linked().cutoverOffsets()).isEqualTo(ENDS);
     }
@@ -146,11 +175,15 @@ class LinkCommandsTest {
 
     @Test
     void aSecondRecopyOnlyExtendsAPendingTruncation() {
-        done(stop(), step("recopy"), new LinkStep.Recopy(ORDERS, Map.of(1, new Truncation(0, Long.MAX_VALUE))));
+        done(
+                stop(),
+                step("recopy"),
+                new LinkStep.Recopy(ORDERS, Map.of(1, new Truncation(0, Long.MAX_VALUE))));
 
         assertThat(linked().stopped()).isEmpty();
         assertThat(linked().truncations()).isEqualTo(Map.of(1, new Truncation(0, 5)));
-        assertThat(rejected(new LinkStep.Recopy(ORDERS, Map.of(2, new Truncation(0, 0))))).contains("no partition 2");
+        assertThat(rejected(new LinkStep.Recopy(ORDERS, Map.of(2, new Truncation(0, 0)))))
+                .contains("no partition 2");
     }
 
     @Test
@@ -158,12 +191,15 @@ class LinkCommandsTest {
         TopicId bills = new TopicId(1, 3);
         done(new LinkStep.AddTopic("old", "bills", bills, 3, Map.of(), 0));
 
-        assertThat(rejected(CUT_OVER, new LinkStep.CutOver(bills, ENDS, false))).contains("3 partitions");
+        assertThat(rejected(CUT_OVER, new LinkStep.CutOver(bills, ENDS, false)))
+                .contains("3 partitions");
     }
 
     @Test
     void theFirstRecordOfAFenceStaysAndALateCutoverNeedsIt() {
-        done(step("fence"), new LinkStep.RecordFence(ORDERS, new Fence(FENCE.method(), Optional.of("78"))));
+        done(
+                step("fence"),
+                new LinkStep.RecordFence(ORDERS, new Fence(FENCE.method(), Optional.of("78"))));
         assertThat(linked().sourceFence()).contains(FENCE);
 
         done(new LinkStep.ClearFence(ORDERS));
@@ -176,15 +212,20 @@ class LinkCommandsTest {
     void nothingIsDeletedDuringAnUnfinishedOperation(String history, String command) {
         play(history);
 
-        assertThat(rejected(new LinkStep.Delete("old", true))).contains("mlog link " + command + " old");
-        assertThat(cluster.refused(new DeleteTopic("orders", ORDERS)).message()).contains("unfinished");
+        assertThat(rejected(new LinkStep.Delete("old", true)))
+                .contains("mlog link " + command + " old");
+        assertThat(cluster.refused(new DeleteTopic("orders", ORDERS)).message())
+                .contains("unfinished");
     }
 
     @Test
     void deletingALinkKeepsPromotedTopicsAndDeletesOthersOnlyOnRequest() {
-        done(CUT_OVER, new LinkStep.AddTopic("old", "bills", new TopicId(1, 3), 1, Map.of(), 0),
+        done(
+                CUT_OVER,
+                new LinkStep.AddTopic("old", "bills", new TopicId(1, 3), 1, Map.of(), 0),
                 new LinkStep.MoveGroups("old", Set.of("a", "b"), Set.of()));
-        assertThat(rejected(new LinkStep.Delete("old", false))).contains("still copies topic 'bills'");
+        assertThat(rejected(new LinkStep.Delete("old", false)))
+                .contains("still copies topic 'bills'");
 
         done(new LinkStep.Delete("old", true));
 
@@ -201,7 +242,9 @@ class LinkCommandsTest {
         cluster.done(new DeleteTopic("orders", ORDERS));
         done(ADD);
         assertThat(cluster.topic("orders").partitions())
-                .allMatch(it -> it.leaderEpoch() > deleted.leaderEpoch() && it.partitionEpoch() > deleted.partitionEpoch());
+                .allMatch(it ->
+                        it.leaderEpoch() > deleted.leaderEpoch()
+                                && it.partitionEpoch() > deleted.partitionEpoch());
 
         done(CUT_OVER);
         cluster.done(new DeleteTopic("orders", ORDERS));
@@ -232,7 +275,9 @@ class LinkCommandsTest {
         assertThat(rejected(new LinkStep.UnfenceFor(ORDERS, "fourth"))).contains("cluster third");
         assertThat(rejected(step("rollback"))).contains("cluster third");
 
-        done(new LinkStep.Create(link("back", "third")), new LinkStep.AdoptTopic("back", ORDERS, 2_000_010));
+        done(
+                new LinkStep.Create(link("back", "third")),
+                new LinkStep.AdoptTopic("back", ORDERS, 2_000_010));
 
         assertThat(linked()).isEqualTo(LinkedTopic.following(ORDERS, "back"));
         assertThat(cluster.image().links().fences()).isEmpty();
@@ -245,12 +290,29 @@ class LinkCommandsTest {
         Acl copied = new Acl(ResourceType.TOPIC, "b", false, "User:a", "*", Operation.READ, true);
         var user = new QuotaEntity(Optional.of("a"), Optional.empty());
         QuotaKey key = QuotaKey.REQUEST_PERCENTAGE;
-        cluster.done(new MetadataCommand.ChangeAccess(List.of(new AccessEdit.AddAcl(local), new AccessEdit.SetQuota(user, key, 1)), false));
+        cluster.done(
+                new MetadataCommand.ChangeAccess(
+                        List.of(
+                                new AccessEdit.AddAcl(local),
+                                new AccessEdit.SetQuota(user, key, 1)),
+                        false));
         AccessImage before = cluster.image().access();
 
-        done(new LinkStep.CopyAccess("old", List.of(new AccessEdit.AddAcl(local), new AccessEdit.AddAcl(copied), new AccessEdit.SetQuota(user, key, 2))));
+        done(
+                new LinkStep.CopyAccess(
+                        "old",
+                        List.of(
+                                new AccessEdit.AddAcl(local),
+                                new AccessEdit.AddAcl(copied),
+                                new AccessEdit.SetQuota(user, key, 2))));
         assertThat(cluster.image().access().acls()).containsExactly(local, copied);
-        done(new LinkStep.CopyAccess("old", List.of(new AccessEdit.RemoveAcl(local), new AccessEdit.RemoveAcl(copied), new AccessEdit.RemoveQuota(user, key))));
+        done(
+                new LinkStep.CopyAccess(
+                        "old",
+                        List.of(
+                                new AccessEdit.RemoveAcl(local),
+                                new AccessEdit.RemoveAcl(copied),
+                                new AccessEdit.RemoveQuota(user, key))));
 
         assertThat(cluster.image().access()).isEqualTo(before);
     }
@@ -259,20 +321,34 @@ class LinkCommandsTest {
     void anAlterDoesNotOverwriteAnotherOne() {
         done(new LinkStep.Alter(OLD, OLD.withPaused(true)));
 
-        assertThat(rejected(new LinkStep.Alter(OLD, OLD.withSecrets(Link.Secrets.NONE)))).contains("another request");
-        assertThat(rejected(new LinkStep.Alter(OLD.withPaused(true), link("old", "other")))).contains("cluster kafka");
+        assertThat(rejected(new LinkStep.Alter(OLD, OLD.withSecrets(Link.Secrets.NONE))))
+                .contains("another request");
+        assertThat(rejected(new LinkStep.Alter(OLD.withPaused(true), link("old", "other"))))
+                .contains("cluster kafka");
         assertThat(cluster.image().toString()).doesNotContain(OLD.secrets().encrypted());
     }
 
     @Test
     void invalidLinksAndConflictingTopicsAreRejected() {
         TopicId other = new TopicId(5, 5);
-        assertThat(rejected(new LinkStep.Create(link("self", Commands.CLUSTER)))).contains("to itself");
+        assertThat(rejected(new LinkStep.Create(link("self", Commands.CLUSTER))))
+                .contains("to itself");
         assertThat(rejected(new LinkStep.Create(link("old", "other")))).contains("already exists");
         assertThat(rejected(new LinkStep.Create(link("a b", "other")))).contains("link name");
-        assertThat(rejected(new LinkStep.Create(link("a", "x".repeat(MetadataLimits.LINK_LENGTH))))).contains("limit");
-        assertThat(rejected(new LinkStep.AddTopic("old", "orders", other, 1, Map.of(), 0))).contains("already exists");
-        assertThat(rejected(new LinkStep.AddTopic("old", InternalTopics.CONSUMER_OFFSETS, other, 1, Map.of(), 0))).contains("internal");
+        assertThat(rejected(new LinkStep.Create(link("a", "x".repeat(MetadataLimits.LINK_LENGTH)))))
+                .contains("limit");
+        assertThat(rejected(new LinkStep.AddTopic("old", "orders", other, 1, Map.of(), 0)))
+                .contains("already exists");
+        assertThat(
+                        rejected(
+                                new LinkStep.AddTopic(
+                                        "old",
+                                        InternalTopics.CONSUMER_OFFSETS,
+                                        other,
+                                        1,
+                                        Map.of(),
+                                        0)))
+                .contains("internal");
         for (int i = 1; i < MetadataLimits.LINKS; i++) {
             done(new LinkStep.Create(link("link" + i, "kafka")));
         }
@@ -290,7 +366,11 @@ class LinkCommandsTest {
     }
 
     private LinkStep stop() {
-        return new LinkStep.Stop(ORDERS, 1, epochs().get(1), new LinkedTopic.Stop(LinkedTopic.StopCause.DIVERGED, 5, "the source lost records"));
+        return new LinkStep.Stop(
+                ORDERS,
+                1,
+                epochs().get(1),
+                new LinkedTopic.Stop(LinkedTopic.StopCause.DIVERGED, 5, "the source lost records"));
     }
 
     private static LinkStep step(String name) {
@@ -304,7 +384,8 @@ class LinkCommandsTest {
     private void done(LinkStep... steps) {
         for (LinkStep step : steps) {
             ChangeLink command = new ChangeLink(step);
-            assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command)))).isEqualTo(command);
+            assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command))))
+                    .isEqualTo(command);
             cluster.done(command);
             MetadataImage once = cluster.image();
             assertThat(ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(once)))).isEqualTo(once);
@@ -322,6 +403,8 @@ class LinkCommandsTest {
     }
 
     private List<Integer> epochs() {
-        return cluster.topic("orders").partitions().stream().map(PartitionImage::leaderEpoch).toList();
+        return cluster.topic("orders").partitions().stream()
+                .map(PartitionImage::leaderEpoch)
+                .toList();
     }
 }

@@ -29,7 +29,18 @@ final class LinkTruncationsTest {
     private final Commands cluster = Commands.clusterOf(2, MetadataLevel.LINKS);
 
     LinkTruncationsTest() {
-        Link link = new Link("old", "other", true, List.of(new HostPort("127.0.0.1", 2)), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false);
+        Link link =
+                new Link(
+                        "old",
+                        "other",
+                        true,
+                        List.of(new HostPort("127.0.0.1", 2)),
+                        Map.of(),
+                        Link.Secrets.NONE,
+                        List.of(),
+                        List.of(),
+                        Link.UNLIMITED,
+                        false);
         cluster.done(new ChangeLink(new LinkStep.Create(link)));
         cluster.done(new ChangeLink(new LinkStep.AddTopic("old", "t", TOPIC, 2, Map.of(), 0)));
     }
@@ -41,14 +52,18 @@ final class LinkTruncationsTest {
         commit(new RemoteChange.Truncated(FIRST, before));
         assertThat(view(0)).isEqualTo(new LinkView.Truncating("old", 5, 5));
 
-        commit(new RemoteChange.Truncated(FIRST, epoch()), new RemoteChange.Truncated(SECOND, epoch()));
+        commit(
+                new RemoteChange.Truncated(FIRST, epoch()),
+                new RemoteChange.Truncated(SECOND, epoch()));
         assertThat(List.of(view(0), view(1))).containsOnly(new LinkView.Following("old"));
         assertThat(epoch()).isEqualTo(before + 2);
     }
 
     @Test
     void aCompactedTopicIsCopiedAgainFromTheStart() {
-        cluster.done(new ChangeLink(new LinkStep.SetConfigs(TOPIC, Map.of("cleanup.policy", "compact"))));
+        cluster.done(
+                new ChangeLink(
+                        new LinkStep.SetConfigs(TOPIC, Map.of("cleanup.policy", "compact"))));
         truncateBothAt(5);
 
         assertThat(view(0)).isEqualTo(new LinkView.Truncating("old", 0, 5));
@@ -57,7 +72,9 @@ final class LinkTruncationsTest {
     @Test
     void gapsNeedNoRemoteStoreAndAreTruncatedToo() {
         OffsetGap early = new OffsetGap(1, 3);
-        commit(new RemoteChange.Skipped(FIRST, epoch(), early), new RemoteChange.Skipped(FIRST, epoch(), new OffsetGap(6, 9)));
+        commit(
+                new RemoteChange.Skipped(FIRST, epoch(), early),
+                new RemoteChange.Skipped(FIRST, epoch(), new OffsetGap(6, 9)));
         assertThat(cluster.image().remote().isUsed()).isFalse();
 
         truncateBothAt(5);
@@ -79,7 +96,8 @@ final class LinkTruncationsTest {
 
     private void truncateBothAt(long offset) {
         Truncation truncation = new Truncation(offset, offset);
-        cluster.done(new ChangeLink(new LinkStep.Recopy(TOPIC, Map.of(0, truncation, 1, truncation))));
+        cluster.done(
+                new ChangeLink(new LinkStep.Recopy(TOPIC, Map.of(0, truncation, 1, truncation))));
     }
 
     private void commit(RemoteChange... changes) {

@@ -42,7 +42,9 @@ final class SubscribableTopics {
         }
         seen = image;
         racks = racksNow;
-        return news ? Optional.of(new GroupTopics(image.appliedIndex(), topics, isLinked(image))) : Optional.empty();
+        return news
+                ? Optional.of(new GroupTopics(image.appliedIndex(), topics, isLinked(image)))
+                : Optional.empty();
     }
 
     private static GroupTopics.Topic see(TopicImage topic, Map<Integer, String> racks) {

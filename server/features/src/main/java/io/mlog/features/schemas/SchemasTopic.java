@@ -346,10 +346,19 @@ final class SchemasTopic implements RegistryLog {
         LinksImage links = topics.metadata().links();
         TopicId id = topicId();
         if (!links.isWritable(id)) {
-            return CompletableFuture.failedFuture(notPermitted(links.fencedBy(id)
-                    .map("the schema registry is read-only, because it was cut over to cluster %s: send changes to that cluster"::formatted)
-                    .orElseGet(() -> "the schema registry is read-only, because %s belongs to link %s: send changes to the registry of the link's source"
-                            .formatted(topic(), links.topic(id).orElseThrow().link()))));
+            return CompletableFuture.failedFuture(
+                    notPermitted(
+                            links.fencedBy(id)
+                                    .map(
+                                            "the schema registry is read-only, because it was cut over to cluster %s: send changes to that cluster"
+                                                    ::formatted)
+                                    .orElseGet(() ->
+                                            "the schema registry is read-only, because %s belongs to link %s: send changes to the registry of the link's source"
+                                                    .formatted(
+                                                            topic(),
+                                                            links.topic(id)
+                                                                    .orElseThrow()
+                                                                    .link()))));
         }
         return creation.topic()
                 .thenAccept(topic -> {
@@ -363,15 +372,18 @@ final class SchemasTopic implements RegistryLog {
     }
 
     /**
-     * A link truncates only a FOLLOWING topic, and raises the leader epoch before and after. A reverse
-     * link may come and go between two reads, but leaves the epoch higher by at least its margin.
+     * A link truncates only a FOLLOWING topic, and raises the leader epoch before and after. A
+     * reverse link may come and go between two reads, but leaves the epoch higher by at least its
+     * margin.
      */
     @Override
     public int truncationEpoch() {
         MetadataImage image = topics.metadata();
         int epoch = image.partition(partition).map(PartitionImage::leaderEpoch).orElse(0);
-        return image.links().topic(topicId())
-                .map(linked -> linked.state() == LinkState.FOLLOWING ? epoch : linked.promotionEpoch())
+        return image.links()
+                .topic(topicId())
+                .map(linked ->
+                        linked.state() == LinkState.FOLLOWING ? epoch : linked.promotionEpoch())
                 .orElse(epoch / LinkedTopic.EPOCH_MARGIN);
     }
 

@@ -97,7 +97,9 @@ final class JournaledRequests {
             ConsumerGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), request.instanceId());
         return members.heartbeat(request, caller)
-                .thenApply(answer -> answer.setErrorCode(forMovedMember(request.memberEpoch(), answer.errorCode())))
+                .thenApply(answer ->
+                        answer.setErrorCode(
+                                forMovedMember(request.memberEpoch(), answer.errorCode())))
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -114,7 +116,10 @@ final class JournaledRequests {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), request.instanceId());
         return members.heartbeat(request, caller)
                 .thenApply(answer -> {
-                    answer.data().setErrorCode(forMovedMember(request.memberEpoch(), answer.data().errorCode()));
+                    answer.data()
+                            .setErrorCode(
+                                    forMovedMember(
+                                            request.memberEpoch(), answer.data().errorCode()));
                     return answer;
                 })
                 .whenComplete((answer, failure) -> {
@@ -132,7 +137,9 @@ final class JournaledRequests {
             ShareGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), null);
         return shares.heartbeat(request, caller)
-                .thenApply(answer -> answer.setErrorCode(forMovedMember(request.memberEpoch(), answer.errorCode())))
+                .thenApply(answer ->
+                        answer.setErrorCode(
+                                forMovedMember(request.memberEpoch(), answer.errorCode())))
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -149,8 +156,11 @@ final class JournaledRequests {
      * stop at GROUP_ID_NOT_FOUND, but join again after UNKNOWN_MEMBER_ID.
      */
     private short forMovedMember(int memberEpoch, short error) {
-        return memberEpoch > 0 && error == Errors.GROUP_ID_NOT_FOUND.code() && topics.get().isLinked()
-                ? Errors.UNKNOWN_MEMBER_ID.code() : error;
+        return memberEpoch > 0
+                        && error == Errors.GROUP_ID_NOT_FOUND.code()
+                        && topics.get().isLinked()
+                ? Errors.UNKNOWN_MEMBER_ID.code()
+                : error;
     }
 
     private void beats(String group, String member, int epoch, @Nullable String instance) {

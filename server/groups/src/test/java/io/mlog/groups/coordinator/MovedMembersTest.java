@@ -23,26 +23,61 @@ class MovedMembersTest {
     @Test
     void membersOfEveryProtocolAreToldToRejoinOnlyWhileTheClusterHasALink() {
         try (GroupsBroker broker = GroupsBroker.leading()) {
-            GroupsBroker.await(broker.groups.commit(new GroupCommit("copied", Optional.empty(), Map.of(new TopicPartition("orders", 0), 5L), GroupsBroker.CALLER)));
+            GroupsBroker.await(
+                    broker.groups.commit(
+                            new GroupCommit(
+                                    "copied",
+                                    Optional.empty(),
+                                    Map.of(new TopicPartition("orders", 0), 5L),
+                                    GroupsBroker.CALLER)));
             assertThat(heartbeats(broker, "copied")).containsOnly(Errors.GROUP_ID_NOT_FOUND);
 
             broker.link();
 
             assertThat(heartbeats(broker, "copied")).containsOnly(Errors.UNKNOWN_MEMBER_ID);
-            assertThat(heartbeats(broker, "without-offsets")).containsOnly(Errors.UNKNOWN_MEMBER_ID);
-            assertThat(new ShareMember(broker, "copied", "m", "orders").heartbeat().errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
+            assertThat(heartbeats(broker, "without-offsets"))
+                    .containsOnly(Errors.UNKNOWN_MEMBER_ID);
+            assertThat(new ShareMember(broker, "copied", "m", "orders").heartbeat().errorCode())
+                    .isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
             assertThat(new StreamsMember(broker, "copied", "m").heartbeat().errorCode()).isZero();
-            assertThat(GroupsBroker.await(broker.groups.committed("copied")).values()).extracting(CommittedOffset::offset).containsExactly(5L);
+            assertThat(GroupsBroker.await(broker.groups.committed("copied")).values())
+                    .extracting(CommittedOffset::offset)
+                    .containsExactly(5L);
         }
     }
 
     private static Stream<Errors> heartbeats(GroupsBroker broker, String group) {
-        var consumer = broker.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1,
-                new ConsumerGroupHeartbeatRequestData().setGroupId(group).setMemberId("m").setMemberEpoch(7), new ConsumerGroupHeartbeatResponseData());
-        var streams = broker.ask(ApiKeys.STREAMS_GROUP_HEARTBEAT, 1,
-                new StreamsGroupHeartbeatRequestData().setGroupId(group).setMemberId("m").setMemberEpoch(7), new StreamsGroupHeartbeatResponseData());
-        var share = broker.ask(ApiKeys.SHARE_GROUP_HEARTBEAT, 1,
-                new ShareGroupHeartbeatRequestData().setGroupId(group).setMemberId("m").setMemberEpoch(7), new ShareGroupHeartbeatResponseData());
-        return Stream.of(GroupsBroker.await(consumer).errorCode(), GroupsBroker.await(streams).errorCode(), GroupsBroker.await(share).errorCode()).map(Errors::forCode);
+        var consumer =
+                broker.ask(
+                        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                        1,
+                        new ConsumerGroupHeartbeatRequestData()
+                                .setGroupId(group)
+                                .setMemberId("m")
+                                .setMemberEpoch(7),
+                        new ConsumerGroupHeartbeatResponseData());
+        var streams =
+                broker.ask(
+                        ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                        1,
+                        new StreamsGroupHeartbeatRequestData()
+                                .setGroupId(group)
+                                .setMemberId("m")
+                                .setMemberEpoch(7),
+                        new StreamsGroupHeartbeatResponseData());
+        var share =
+                broker.ask(
+                        ApiKeys.SHARE_GROUP_HEARTBEAT,
+                        1,
+                        new ShareGroupHeartbeatRequestData()
+                                .setGroupId(group)
+                                .setMemberId("m")
+                                .setMemberEpoch(7),
+                        new ShareGroupHeartbeatResponseData());
+        return Stream.of(
+                        GroupsBroker.await(consumer).errorCode(),
+                        GroupsBroker.await(streams).errorCode(),
+                        GroupsBroker.await(share).errorCode())
+                .map(Errors::forCode);
     }
 }

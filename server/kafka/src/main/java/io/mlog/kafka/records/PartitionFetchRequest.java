@@ -87,7 +87,8 @@ public record PartitionFetchRequest(
 
     /** Shares the equal key of an earlier request, so that a session keeps only one. */
     PartitionFetchRequest withKeyOf(PartitionFetchRequest earlier) {
-        return new PartitionFetchRequest(earlier.key, offset, maxBytes, leaderEpoch, lastFetchedEpoch);
+        return new PartitionFetchRequest(
+                earlier.key, offset, maxBytes, leaderEpoch, lastFetchedEpoch);
     }
 
     /** The same request for the record service, for the topic that has this name now. */

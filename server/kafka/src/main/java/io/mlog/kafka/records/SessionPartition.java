@@ -58,8 +58,10 @@ public final class SessionPartition extends WatchedPartition {
 
     /** Whether a response has something new for the consumer. */
     boolean learns(PartitionData entry) {
-        boolean rejected = entry.errorCode() != 0 || entry.preferredReadReplica() != NO_REPLICA
-                || entry.divergingEpoch().epoch() >= 0;
+        boolean rejected =
+                entry.errorCode() != 0
+                        || entry.preferredReadReplica() != NO_REPLICA
+                        || entry.divergingEpoch().epoch() >= 0;
         if (rejected) {
             mark();
         }

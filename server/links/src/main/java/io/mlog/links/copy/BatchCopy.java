@@ -20,8 +20,8 @@ import org.apache.kafka.common.record.internal.LegacyRecord;
 import org.apache.kafka.common.record.internal.Records;
 
 /**
- * Appends what one response has for one partition, as {@link CopyRules} decides. Adjacent batches are
- * appended together, straight from the receive buffer. The copy ends silently if the local
+ * Appends what one response has for one partition, as {@link CopyRules} decides. Adjacent batches
+ * are appended together, straight from the receive buffer. The copy ends silently if the local
  * leadership changes. Used once, by the fetcher's thread.
  */
 final class BatchCopy {
@@ -38,8 +38,13 @@ final class BatchCopy {
         this.log = cursor.partition().local().linked();
         this.epochEnds = epochEnds;
         this.settings = cursor.partition().local().settings().topic();
-        this.mayMissTombstones = settings.compact()
-                && CopyRules.mayMissTombstones(logEnd(), cursor.sourceStart(), lagMs, settings.compaction().deleteRetentionMs());
+        this.mayMissTombstones =
+                settings.compact()
+                        && CopyRules.mayMissTombstones(
+                                logEnd(),
+                                cursor.sourceStart(),
+                                lagMs,
+                                settings.compaction().deleteRetentionMs());
     }
 
     /** Appends the whole batches, and advances the buffer's position past them. */
@@ -67,9 +72,11 @@ final class BatchCopy {
         int at = records.position();
         long base = BatchHeader.baseOffset(records, at);
         followStart(base);
-        switch (CopyRules.place(logEnd(), base, BatchHeader.lastOffset(records, at), GapBatch.is(records, at))) {
+        switch (CopyRules.place(
+                logEnd(), base, BatchHeader.lastOffset(records, at), GapBatch.is(records, at))) {
             case ALREADY_COPIED -> records.position(at + BatchHeader.sizeBytes(records, at));
-            case AFTER_HOLE -> fillHole(new OffsetAndEpoch(base, BatchHeader.leaderEpoch(records, at)));
+            case AFTER_HOLE ->
+                    fillHole(new OffsetAndEpoch(base, BatchHeader.leaderEpoch(records, at)));
             case NEXT -> appendAdjacent(records);
             case OVERLAPS -> throw CopyStopped.diverged(cursor, EpochEnd.NONE);
         }
@@ -83,8 +90,11 @@ final class BatchCopy {
         started = true;
         long start = cursor.sourceStart();
         if (CopyRules.isOvertaken(logEnd(), start, firstOffset)) {
-            throw new CopyStopped(StopCause.OVERTAKEN, logEnd(),
-                    "the source deleted offsets %d to %d of %s before they were copied".formatted(logEnd(), start - 1, cursor.name()));
+            throw new CopyStopped(
+                    StopCause.OVERTAKEN,
+                    logEnd(),
+                    "the source deleted offsets %d to %d of %s before they were copied"
+                            .formatted(logEnd(), start - 1, cursor.name()));
         }
         if (start > cursor.position().logStartOffset()) {
             current = log.sourceStartsAt(cursor.position(), start);
@@ -103,7 +113,9 @@ final class BatchCopy {
             epoch = CopyRules.epochOf(BatchHeader.leaderEpoch(records, at), epoch);
             BatchHeader.assign(records, at, base, epoch);
             at += BatchHeader.sizeBytes(records, at);
-        } while (isWhole(records, at) && !LegacyBatches.isLegacy(records, at) && BatchHeader.baseOffset(records, at) == next);
+        } while (isWhole(records, at)
+                && !LegacyBatches.isLegacy(records, at)
+                && BatchHeader.baseOffset(records, at) == next);
         advance(log.append(cursor.position(), records.slice(from, at - from)), next, at - from);
         records.position(at);
     }
@@ -111,27 +123,42 @@ final class BatchCopy {
     private void fillHole(OffsetAndEpoch next) throws CopyStopped {
         if (next.offset() > cursor.sourceEnd()) {
             // No checksum covers a base offset, and a gap cannot be undone.
-            throw new MlogException(ErrorCode.CORRUPT_MESSAGE,
-                    "the source returned a batch at offset %d of %s, which ends at %d".formatted(next.offset(), cursor.name(), cursor.sourceEnd()));
+            throw new MlogException(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "the source returned a batch at offset %d of %s, which ends at %d"
+                            .formatted(next.offset(), cursor.name(), cursor.sourceEnd()));
         }
         checkRemoved(next.offset() - logEnd());
-        for (CopyRules.Gap gap : CopyRules.gaps(cursor.localEnd(), cursor.sourceStart(), next, epochEnds)) {
-            advance(current && log.appendGap(cursor.position(), gap.endOffset(), gap.leaderEpoch()), gap.endOffset(), BatchHeader.SIZE);
+        for (CopyRules.Gap gap :
+                CopyRules.gaps(cursor.localEnd(), cursor.sourceStart(), next, epochEnds)) {
+            advance(
+                    current && log.appendGap(cursor.position(), gap.endOffset(), gap.leaderEpoch()),
+                    gap.endOffset(),
+                    BatchHeader.SIZE);
         }
     }
 
     /** The gap of a failover or a restore never had records. */
     private void checkRemoved(long offsets) throws CopyStopped {
         if (mayMissTombstones && offsets > 0 && offsets != RemoteLog.GAP_OFFSETS) {
-            throw new CopyStopped(StopCause.TOMBSTONES_MISSED, logEnd(),
+            throw new CopyStopped(
+                    StopCause.TOMBSTONES_MISSED,
+                    logEnd(),
                     "the copy of %s has lagged for longer than delete.retention.ms=%d, so compaction on the source may have removed tombstones or transaction markers after offset %d"
-                            .formatted(cursor.name(), settings.compaction().deleteRetentionMs(), logEnd() - 1));
+                            .formatted(
+                                    cursor.name(),
+                                    settings.compaction().deleteRetentionMs(),
+                                    logEnd() - 1));
         }
     }
 
     private void advance(boolean appended, long expectedEnd, int bytes) {
-        Optional<LinkPosition> after = log.position()
-                .filter(now -> appended && now.leaderEpoch() == cursor.position().leaderEpoch() && now.logEndOffset() == expectedEnd);
+        Optional<LinkPosition> after =
+                log.position()
+                        .filter(now ->
+                                appended
+                                        && now.leaderEpoch() == cursor.position().leaderEpoch()
+                                        && now.logEndOffset() == expectedEnd);
         after.ifPresent(position -> cursor.appended(position, bytes));
         current = after.isPresent();
     }
@@ -140,17 +167,24 @@ final class BatchCopy {
         return cursor.position().logEndOffset();
     }
 
-    /** Whether a batch of any format lies completely in the buffer. A source cuts off the last one. */
+    /**
+     * Whether a batch of any format lies completely in the buffer. A source cuts off the last one.
+     */
     static boolean isWhole(ByteBuffer records, int at) {
         int available = records.limit() - at;
         if (available < Records.HEADER_SIZE_UP_TO_MAGIC) {
             return false;
         }
         int length = BatchHeader.batchLength(records, at);
-        int smallest = LegacyBatches.isLegacy(records, at) ? LegacyRecord.RECORD_OVERHEAD_V0 : BatchHeader.SIZE - BatchHeader.LOG_OVERHEAD;
+        int smallest =
+                LegacyBatches.isLegacy(records, at)
+                        ? LegacyRecord.RECORD_OVERHEAD_V0
+                        : BatchHeader.SIZE - BatchHeader.LOG_OVERHEAD;
         if (length < smallest) {
-            throw new MlogException(ErrorCode.CORRUPT_MESSAGE,
-                    "the source's batch at offset %d has the invalid length %d".formatted(BatchHeader.baseOffset(records, at), length));
+            throw new MlogException(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "the source's batch at offset %d has the invalid length %d"
+                            .formatted(BatchHeader.baseOffset(records, at), length));
         }
         return length <= available - BatchHeader.LOG_OVERHEAD;
     }

@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A linked partition that this broker leads, with the measurements of its copy. They outlast a change
- * of the source's leader, and a failover. Guarded by its monitor.
+ * A linked partition that this broker leads, with the measurements of its copy. They outlast a
+ * change of the source's leader, and a failover. Guarded by its monitor.
  */
 final class CopiedPartition {
     private static final long RATE_WINDOW_MS = 5_000;
@@ -42,7 +42,10 @@ final class CopiedPartition {
 
     CopiedPartition(Partition local, long nowMs) {
         this.local = local;
-        this.sourceId = new Uuid(local.topicId().mostSignificantBits(), local.topicId().leastSignificantBits());
+        this.sourceId =
+                new Uuid(
+                        local.topicId().mostSignificantBits(),
+                        local.topicId().leastSignificantBits());
         this.clock = new LagClock(nowMs);
     }
 
@@ -57,12 +60,18 @@ final class CopiedPartition {
     /** Whether the metadata wants the partition to be copied now. */
     boolean isWanted(LinksImage links) {
         LinkedTopic topic = links.topics().get(local.topicId());
-        return topic != null && topic.copies(local.name().partition()) && !links.existing(topic.link()).paused();
+        return topic != null
+                && topic.copies(local.name().partition())
+                && !links.existing(topic.link()).paused();
     }
 
     /** The step that stops this partition, unless its leadership has changed since the position. */
     LinkStep stop(LinkPosition position, StopCause cause, long offset, String message) {
-        return new LinkStep.Stop(local.topicId(), local.name().partition(), position.leaderEpoch(), new LinkedTopic.Stop(cause, offset, message));
+        return new LinkStep.Stop(
+                local.topicId(),
+                local.name().partition(),
+                position.leaderEpoch(),
+                new LinkedTopic.Stop(cause, offset, message));
     }
 
     /** Precedes the appends of a response. The first call may read the disk. */
@@ -87,8 +96,12 @@ final class CopiedPartition {
         PartitionLog log = local.log();
         long start = log.logStartOffset();
         long end = log.logEndOffset();
-        long newestMs = log.maxTimestampOffset(start, end).map(FoundBatch::maxTimestampMs).orElse(0L);
-        long completeMs = Math.max(log.lastAppendMs(start, start + 1), Math.min(newestMs, log.lastAppendMs(start, end)));
+        long newestMs =
+                log.maxTimestampOffset(start, end).map(FoundBatch::maxTimestampMs).orElse(0L);
+        long completeMs =
+                Math.max(
+                        log.lastAppendMs(start, start + 1),
+                        Math.min(newestMs, log.lastAppendMs(start, end)));
         return start == end ? 0 : Math.max(0, System.currentTimeMillis() - completeMs);
     }
 
@@ -134,9 +147,11 @@ final class CopiedPartition {
         return lag;
     }
 
-    synchronized DescribeLinkedPartitions.Partition describe(LinkPosition position, LinksImage links, long nowMs) {
+    synchronized DescribeLinkedPartitions.Partition describe(
+            LinkPosition position, LinksImage links, long nowMs) {
         boolean wanted = isWanted(links);
-        Sample from = wanted && error == null && older != null ? older : new Sample(nowMs, bytes, lag);
+        Sample from =
+                wanted && error == null && older != null ? older : new Sample(nowMs, bytes, lag);
         double seconds = Math.max(MIN_RATE_WINDOW_MS, nowMs - from.atMs) / 1000.0;
         return new DescribeLinkedPartitions.Partition(
                 local.name().topic(),

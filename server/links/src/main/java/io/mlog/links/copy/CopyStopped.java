@@ -25,7 +25,9 @@ final class CopyStopped extends Exception {
         if (epochEnd.leaderEpoch() >= 0) {
             offset = cursor.partition().local().linked().divergence(epochEnd);
         }
-        return new CopyStopped(StopCause.DIVERGED, offset,
+        return new CopyStopped(
+                StopCause.DIVERGED,
+                offset,
                 "the source has lost records of %s, and this cluster may have the only copy of offsets %d to %d"
                         .formatted(cursor.name(), offset, cursor.position().logEndOffset() - 1));
     }

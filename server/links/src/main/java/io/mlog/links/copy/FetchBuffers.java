@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 
 /**
- * The buffers outside the heap into which all links of a broker receive records. They take at most a
- * quarter of the share for incoming requests. A fetcher holds one only from the first byte of a
+ * The buffers outside the heap into which all links of a broker receive records. They take at most
+ * a quarter of the share for incoming requests. A fetcher holds one only from the first byte of a
  * response until the append, so any number of fetchers can share them. Thread-safe.
  */
 final class FetchBuffers {

@@ -34,16 +34,19 @@ final class FetchCursor {
 
     FetchCursor(CopiedPartition partition, int sourceEpoch, LinkPosition position) {
         this.partition = partition;
-        this.name = new TopicPartition(partition.local().name().topic(), partition.local().name().partition());
+        this.name =
+                new TopicPartition(
+                        partition.local().name().topic(), partition.local().name().partition());
         this.sourceEpoch = sourceEpoch;
         this.position = position;
     }
 
     /** Whether neither leader has changed, and nothing but this cursor has moved the log end. */
     boolean continuesAt(LinkPosition now, int sourceEpochNow) {
-        boolean same = sourceEpochNow == sourceEpoch
-                && now.leaderEpoch() == position.leaderEpoch()
-                && now.logEndOffset() == position.logEndOffset();
+        boolean same =
+                sourceEpochNow == sourceEpoch
+                        && now.leaderEpoch() == position.leaderEpoch()
+                        && now.logEndOffset() == position.logEndOffset();
         position = same ? now : position;
         return same;
     }
@@ -65,7 +68,9 @@ final class FetchCursor {
                 FetchRequest.INVALID_LOG_START_OFFSET,
                 maxBytes,
                 Optional.of(sourceEpoch),
-                sourceHasEpochs && CopyRules.isComparable(localEnd(), sourceStart) ? Optional.of(position.lastEpoch()) : Optional.empty());
+                sourceHasEpochs && CopyRules.isComparable(localEnd(), sourceStart)
+                        ? Optional.of(position.lastEpoch())
+                        : Optional.empty());
     }
 
     void appended(LinkPosition after, long bytes) {

@@ -68,7 +68,8 @@ final class FetchRounds {
         follow(assigned);
         long nowMs = link.nowMs();
         LinksImage links = link.links();
-        long windowBytes = Math.max(FIRST_FETCH_BYTES, ALL_WINDOWS_BYTES / Math.max(1, cursors.size()));
+        long windowBytes =
+                Math.max(FIRST_FETCH_BYTES, ALL_WINDOWS_BYTES / Math.max(1, cursors.size()));
         long throttledMs = link.delayMs(ticket);
         List<FetchCursor> ready = new ArrayList<>();
         List<FetchCursor> watched = new ArrayList<>();
@@ -93,7 +94,9 @@ final class FetchRounds {
             return throttledMs > 0 ? Math.min(throttledMs, waitMs) : waitMs / 2;
         }
         // A round costs time for every partition, so a copy that keeps up lets records accumulate.
-        return fetch(ready, waitMs) ? 0 : Math.min(MAX_WAIT_MS, 5 + cursors.size() / 25) - (link.nowMs() - nowMs);
+        return fetch(ready, waitMs)
+                ? 0
+                : Math.min(MAX_WAIT_MS, 5 + cursors.size() / 25) - (link.nowMs() - nowMs);
     }
 
     private void follow(Map<CopiedPartition, Integer> assigned) {
@@ -114,9 +117,16 @@ final class FetchRounds {
         if (!position.copying() || !cursor.partition().isWanted(links)) {
             cursor.partition().clearError();
         } else if (!position.enoughReplicas()) {
-            cursor.partition().failed("fewer than min.insync.replicas replicas are in sync in this cluster: start the offline brokers", nowMs);
+            cursor.partition()
+                    .failed(
+                            "fewer than min.insync.replicas replicas are in sync in this cluster: start the offline brokers",
+                            nowMs);
         } else if (position.leaderEpoch() <= cursor.sourceEpoch()) {
-            cursor.partition().failed("the controller has not yet raised the leader epoch above the source's epoch " + cursor.sourceEpoch(), nowMs);
+            cursor.partition()
+                    .failed(
+                            "the controller has not yet raised the leader epoch above the source's epoch "
+                                    + cursor.sourceEpoch(),
+                            nowMs);
         } else {
             return true;
         }
@@ -126,11 +136,14 @@ final class FetchRounds {
     /** Keeps the lag of partitions current while they are not fetched. */
     private void watch(List<FetchCursor> watched) {
         var ends = connection.offsets(watched, ListOffsetsRequest.LATEST_TIMESTAMP);
-        var same = connection.sameTopics(watched.stream().map(FetchCursor::name), link.sourceClusterId());
+        var same =
+                connection.sameTopics(
+                        watched.stream().map(FetchCursor::name), link.sourceClusterId());
         for (FetchCursor cursor : watched) {
             Offset end = ends.apply(cursor);
             if (end.error() == Errors.NONE && same.test(cursor)) {
-                cursor.partition().sawSourceEnd(end.value().offset(), cursor.fetchOffset(), link.nowMs());
+                cursor.partition()
+                        .sawSourceEnd(end.value().offset(), cursor.fetchOffset(), link.nowMs());
             }
         }
     }
@@ -140,33 +153,52 @@ final class FetchRounds {
             return;
         }
         // The source forgets epochs when its log start moves, so the start is read after them.
-        var epochEnds = connection.epochEnds(unchecked, cursor -> Math.clamp(cursor.position().lastEpoch(), 0, cursor.sourceEpoch()));
+        var epochEnds =
+                connection.epochEnds(
+                        unchecked,
+                        cursor ->
+                                Math.clamp(cursor.position().lastEpoch(), 0, cursor.sourceEpoch()));
         var starts = connection.offsets(unchecked, ListOffsetsRequest.EARLIEST_TIMESTAMP);
         var ends = connection.offsets(unchecked, ListOffsetsRequest.LATEST_TIMESTAMP);
-        var same = connection.sameTopics(unchecked.stream().map(FetchCursor::name), link.sourceClusterId());
+        var same =
+                connection.sameTopics(
+                        unchecked.stream().map(FetchCursor::name), link.sourceClusterId());
         for (FetchCursor cursor : unchecked) {
-            attempt(cursor, () -> {
-                OffsetAndEpoch epochEnd = valueOf(epochEnds.apply(cursor));
-                long start = valueOf(starts.apply(cursor)).offset();
-                long end = valueOf(ends.apply(cursor)).offset();
-                require(same.test(cursor) ? Errors.NONE : Errors.INCONSISTENT_TOPIC_ID);
-                cursor.sourceHas(start, end);
-                cursor.partition().sawSourceEnd(end, cursor.fetchOffset(), link.nowMs());
-                switch (CopyRules.compare(cursor.localEnd(), start, new OffsetAndEpoch(end, cursor.sourceEpoch()), epochEnd)) {
-                    case AGREES, WITHOUT_EPOCHS -> cursor.compared(epochEnd.leaderEpoch() >= 0);
-                    case DIVERGED -> throw CopyStopped.diverged(cursor, epochEnd);
-                }
-            });
+            attempt(
+                    cursor,
+                    () -> {
+                        OffsetAndEpoch epochEnd = valueOf(epochEnds.apply(cursor));
+                        long start = valueOf(starts.apply(cursor)).offset();
+                        long end = valueOf(ends.apply(cursor)).offset();
+                        require(same.test(cursor) ? Errors.NONE : Errors.INCONSISTENT_TOPIC_ID);
+                        cursor.sourceHas(start, end);
+                        cursor.partition().sawSourceEnd(end, cursor.fetchOffset(), link.nowMs());
+                        switch (CopyRules.compare(
+                                cursor.localEnd(),
+                                start,
+                                new OffsetAndEpoch(end, cursor.sourceEpoch()),
+                                epochEnd)) {
+                            case AGREES, WITHOUT_EPOCHS ->
+                                    cursor.compared(epochEnd.leaderEpoch() >= 0);
+                            case DIVERGED -> throw CopyStopped.diverged(cursor, epochEnd);
+                        }
+                    });
         }
     }
 
     /** Returns whether the source has more records at hand. */
     private boolean fetch(List<FetchCursor> ready, int waitMs) {
-        int roomBytes = Math.max(bufferBytes / 2, bufferBytes - PARTITION_HEADER_BYTES * (ready.size() + 8));
+        int roomBytes =
+                Math.max(
+                        bufferBytes / 2, bufferBytes - PARTITION_HEADER_BYTES * (ready.size() + 8));
         int maxBytes = (int) Math.min(Math.min(fetchBytes, roomBytes), link.requestBytes());
         long sentAtMs = link.nowMs();
         Optional<Fetched> fetched = connection.fetch(ready, maxBytes, waitMs);
-        fetchBytes = Math.clamp(link.nowMs() - sentAtMs < SLOW_FETCH_MS ? fetchBytes * 2L : fetchBytes / 2, FIRST_FETCH_BYTES, bufferBytes);
+        fetchBytes =
+                Math.clamp(
+                        link.nowMs() - sentAtMs < SLOW_FETCH_MS ? fetchBytes * 2L : fetchBytes / 2,
+                        FIRST_FETCH_BYTES,
+                        bufferBytes);
         if (fetched.isEmpty()) {
             endStep();
             return false;
@@ -175,69 +207,103 @@ final class FetchRounds {
         if (fetched.get().bytes() <= maxBytes / 2) {
             unserved.stream().filter(this::mayEndInHole).forEach(this::fetchAlone);
         }
-        return fetched.get().bytes() > 0 && ready.stream().anyMatch(cursor -> cursor.isCompared() && cursor.fetchOffset() < cursor.sourceEnd());
+        return fetched.get().bytes() > 0
+                && ready.stream()
+                        .anyMatch(cursor ->
+                                cursor.isCompared() && cursor.fetchOffset() < cursor.sourceEnd());
     }
 
     /**
      * Kafka returns nothing if compaction has removed the last batches of a log. An empty response
-     * proves that only for a compacted topic, because a slow read from tiered storage looks the same.
-     * mlog returns gap batches instead.
+     * proves that only for a compacted topic, because a slow read from tiered storage looks the
+     * same. mlog returns gap batches instead.
      */
     private boolean mayEndInHole(FetchCursor cursor) {
-        return !link.sourceIsMlog() && cursor.partition().local().settings().topic().compact() && link.delayMs(ticket) == 0;
+        return !link.sourceIsMlog()
+                && cursor.partition().local().settings().topic().compact()
+                && link.delayMs(ticket) == 0;
     }
 
     private void fetchAlone(FetchCursor cursor) {
         long sentAtMs = link.nowMs();
-        connection.fetchAlone(cursor).ifPresent(fetched -> append(List.of(cursor), fetched, sentAtMs, true));
+        connection
+                .fetchAlone(cursor)
+                .ifPresent(fetched -> append(List.of(cursor), fetched, sentAtMs, true));
     }
 
     /** Returns the partitions that are behind the source, but have received nothing. */
-    private List<FetchCursor> append(List<FetchCursor> requested, Fetched fetched, long sentAtMs, boolean alone) {
+    private List<FetchCursor> append(
+            List<FetchCursor> requested, Fetched fetched, long sentAtMs, boolean alone) {
         ticket = fetched.bytes() > 0 ? link.charge(fetched.bytes()) : ticket;
-        Predicate<FetchCursor> same = fetched.byName() && !fetched.partitions().isEmpty()
-                ? connection.sameTopics(fetched.partitions().keySet().stream(), link.sourceClusterId())
-                : _ -> true;
+        Predicate<FetchCursor> same =
+                fetched.byName() && !fetched.partitions().isEmpty()
+                        ? connection.sameTopics(
+                                fetched.partitions().keySet().stream(), link.sourceClusterId())
+                        : _ -> true;
         List<FetchCursor> unserved = new ArrayList<>();
         for (FetchCursor cursor : requested) {
-            attempt(cursor, () -> {
-                var data = fetched.partitions().get(cursor.name());
-                ByteBuffer records = data == null ? MemoryRecords.EMPTY.buffer() : recordsOf(cursor, data, same);
-                if (!cursor.partition().isWanted(link.links())) {
-                    return;
-                }
-                copy(cursor, records, sentAtMs, alone);
-                if (records.position() > 0) {
-                    cursors.remove(cursor.partition());
-                    cursors.put(cursor.partition(), cursor);
-                } else if (cursor.fetchOffset() < cursor.sourceEnd()) {
-                    unserved.add(cursor);
-                }
-            });
+            attempt(
+                    cursor,
+                    () -> {
+                        var data = fetched.partitions().get(cursor.name());
+                        ByteBuffer records =
+                                data == null
+                                        ? MemoryRecords.EMPTY.buffer()
+                                        : recordsOf(cursor, data, same);
+                        if (!cursor.partition().isWanted(link.links())) {
+                            return;
+                        }
+                        copy(cursor, records, sentAtMs, alone);
+                        if (records.position() > 0) {
+                            cursors.remove(cursor.partition());
+                            cursors.put(cursor.partition(), cursor);
+                        } else if (cursor.fetchOffset() < cursor.sourceEnd()) {
+                            unserved.add(cursor);
+                        }
+                    });
         }
         endStep();
         return unserved;
     }
 
-    private ByteBuffer recordsOf(FetchCursor cursor, FetchResponseData.PartitionData data, Predicate<FetchCursor> same) throws CopyStopped {
+    private ByteBuffer recordsOf(
+            FetchCursor cursor, FetchResponseData.PartitionData data, Predicate<FetchCursor> same)
+            throws CopyStopped {
         require(Errors.forCode(data.errorCode()));
         require(same.test(cursor) ? Errors.NONE : Errors.INCONSISTENT_TOPIC_ID);
         if (FetchResponse.isDivergingEpoch(data)) {
-            require(CopyRules.isComparable(cursor.localEnd(), data.logStartOffset()) ? Errors.NONE : Errors.OFFSET_OUT_OF_RANGE);
-            throw CopyStopped.diverged(cursor, new OffsetAndEpoch(data.divergingEpoch().endOffset(), data.divergingEpoch().epoch()));
+            require(
+                    CopyRules.isComparable(cursor.localEnd(), data.logStartOffset())
+                            ? Errors.NONE
+                            : Errors.OFFSET_OUT_OF_RANGE);
+            throw CopyStopped.diverged(
+                    cursor,
+                    new OffsetAndEpoch(
+                            data.divergingEpoch().endOffset(), data.divergingEpoch().epoch()));
         }
         // A broker that redirects to another replica returns no records, which is not a hole.
-        require(FetchResponse.isPreferredReplica(data) ? Errors.REPLICA_NOT_AVAILABLE : Errors.NONE);
+        require(
+                FetchResponse.isPreferredReplica(data)
+                        ? Errors.REPLICA_NOT_AVAILABLE
+                        : Errors.NONE);
         cursor.sourceHas(data.logStartOffset(), data.highWatermark());
         return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
     }
 
-    private void copy(FetchCursor cursor, ByteBuffer records, long sentAtMs, boolean alone) throws CopyStopped {
+    private void copy(FetchCursor cursor, ByteBuffer records, long sentAtMs, boolean alone)
+            throws CopyStopped {
         CopiedPartition partition = cursor.partition();
         long nowMs = link.nowMs();
         partition.beginAppend(cursor.position().logEndOffset() <= cursor.sourceStart(), sentAtMs);
-        BatchCopy copy = new BatchCopy(cursor, partition.lagMs(nowMs),
-                epoch -> valueOf(connection.epochEnds(List.of(cursor), _ -> epoch).apply(cursor)));
+        BatchCopy copy =
+                new BatchCopy(
+                        cursor,
+                        partition.lagMs(nowMs),
+                        epoch ->
+                                valueOf(
+                                        connection
+                                                .epochEnds(List.of(cursor), _ -> epoch)
+                                                .apply(cursor)));
         if (records.hasRemaining()) {
             copy.append(records, connection.memory().room());
         } else if (alone || cursor.fetchOffset() >= cursor.sourceEnd()) {
@@ -261,7 +327,13 @@ final class FetchRounds {
             cursor.failed(stop.reason(), link.nowMs());
         } catch (MlogException e) {
             if (e.code() == ErrorCode.CORRUPT_MESSAGE && cursor.failures() >= CORRUPTION_RETRIES) {
-                stops.add(cursor.partition().stop(cursor.position(), StopCause.INVALID_RECORDS, cursor.position().logEndOffset(), e.reason()));
+                stops.add(
+                        cursor.partition()
+                                .stop(
+                                        cursor.position(),
+                                        StopCause.INVALID_RECORDS,
+                                        cursor.position().logEndOffset(),
+                                        e.reason()));
             }
             cursor.failed(e.reason(), link.nowMs());
         }

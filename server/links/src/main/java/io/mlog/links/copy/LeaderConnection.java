@@ -44,9 +44,9 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * One connection to a broker of the source, with its fetch session. It never reconnects, so what was
- * checked about the broker stays valid. Requests block, and throw if the connection fails. Owned by
- * the fetcher's thread.
+ * One connection to a broker of the source, with its fetch session. It never reconnects, so what
+ * was checked about the broker stays valid. Requests block, and throw if the connection fails.
+ * Owned by the fetcher's thread.
  */
 final class LeaderConnection implements AutoCloseable {
     private static final short FETCH_BY_TOPIC_ID = 13;
@@ -64,7 +64,10 @@ final class LeaderConnection implements AutoCloseable {
      * @param partitions lacks those that have no records and unchanged offsets
      * @param byName whether the source has ignored the topic IDs, as Kafka 2.8 and 3.0 do
      */
-    record Fetched(Map<TopicPartition, FetchResponseData.PartitionData> partitions, long bytes, boolean byName) {}
+    record Fetched(
+            Map<TopicPartition, FetchResponseData.PartitionData> partitions,
+            long bytes,
+            boolean byName) {}
 
     private final Node node;
     private final NetworkClient client;
@@ -77,7 +80,8 @@ final class LeaderConnection implements AutoCloseable {
         this.memory = memory;
         this.cancelled = cancelled;
         this.session = new FetchSessionHandler(new LogContext(), node.id());
-        this.client = source.networkClient(new ManualMetadataUpdater(), 1, Integer.MAX_VALUE, memory);
+        this.client =
+                source.networkClient(new ManualMetadataUpdater(), 1, Integer.MAX_VALUE, memory);
         client.ready(node, Time.SYSTEM.milliseconds());
     }
 
@@ -87,15 +91,20 @@ final class LeaderConnection implements AutoCloseable {
 
     /** Empty if the source has throttled the request or has dropped the session. */
     Optional<Fetched> fetch(List<FetchCursor> cursors, int maxBytes, int maxWaitMs) {
-        int partitionBytes = Math.max(MIN_PARTITION_BYTES, Integer.highestOneBit(maxBytes / cursors.size()));
+        int partitionBytes =
+                Math.max(MIN_PARTITION_BYTES, Integer.highestOneBit(maxBytes / cursors.size()));
         FetchSessionHandler.Builder next = session.newBuilder(cursors.size(), false);
         cursors.forEach(cursor -> next.add(cursor.name(), cursor.request(partitionBytes)));
         FetchSessionHandler.FetchRequestData changes = next.build();
-        ClientResponse response = send(fetchOf(changes.toSend(), maxBytes, maxWaitMs)
-                .metadata(changes.metadata())
-                .removed(changes.toForget())
-                .replaced(changes.toReplace()));
-        return session.handleResponse((FetchResponse) response.responseBody(), response.requestHeader().apiVersion())
+        ClientResponse response =
+                send(
+                        fetchOf(changes.toSend(), maxBytes, maxWaitMs)
+                                .metadata(changes.metadata())
+                                .removed(changes.toForget())
+                                .replaced(changes.toReplace()));
+        return session.handleResponse(
+                        (FetchResponse) response.responseBody(),
+                        response.requestHeader().apiVersion())
                 ? fetched(response, session.sessionTopicNames())
                 : Optional.empty();
     }
@@ -103,12 +112,19 @@ final class LeaderConnection implements AutoCloseable {
     /** Fetches outside the session, so that no other partition can take the room of the records. */
     Optional<Fetched> fetchAlone(FetchCursor cursor) {
         FetchRequest.PartitionData request = cursor.request(1);
-        return fetched(send(fetchOf(Map.of(cursor.name(), request), 1, 0)), Map.of(request.topicId, cursor.name().topic()))
+        return fetched(
+                        send(fetchOf(Map.of(cursor.name(), request), 1, 0)),
+                        Map.of(request.topicId, cursor.name().topic()))
                 .filter(fetched -> fetched.partitions.containsKey(cursor.name()));
     }
 
-    private static FetchRequest.Builder fetchOf(Map<TopicPartition, FetchRequest.PartitionData> partitions, int maxBytes, int maxWaitMs) {
-        return FetchRequest.Builder.forConsumer(ApiKeys.FETCH.latestVersion(false), maxWaitMs, 1, partitions).setMaxBytes(maxBytes);
+    private static FetchRequest.Builder fetchOf(
+            Map<TopicPartition, FetchRequest.PartitionData> partitions,
+            int maxBytes,
+            int maxWaitMs) {
+        return FetchRequest.Builder.forConsumer(
+                        ApiKeys.FETCH.latestVersion(false), maxWaitMs, 1, partitions)
+                .setMaxBytes(maxBytes);
     }
 
     private static Optional<Fetched> fetched(ClientResponse response, Map<Uuid, String> names) {
@@ -125,43 +141,59 @@ final class LeaderConnection implements AutoCloseable {
     Function<FetchCursor, Offset> offsets(List<FetchCursor> cursors, long timestamp) {
         Map<String, ListOffsetsTopic> topics = new HashMap<>();
         for (FetchCursor cursor : cursors) {
-            topics.computeIfAbsent(cursor.name().topic(), name -> new ListOffsetsTopic().setName(name))
+            topics.computeIfAbsent(
+                            cursor.name().topic(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
-                    .add(new ListOffsetsPartition()
-                            .setPartitionIndex(cursor.name().partition())
-                            .setCurrentLeaderEpoch(cursor.sourceEpoch())
-                            .setTimestamp(timestamp));
+                    .add(
+                            new ListOffsetsPartition()
+                                    .setPartitionIndex(cursor.name().partition())
+                                    .setCurrentLeaderEpoch(cursor.sourceEpoch())
+                                    .setTimestamp(timestamp));
         }
-        var request = ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED).setTargetTimes(List.copyOf(topics.values()));
+        var request =
+                ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
+                        .setTargetTimes(List.copyOf(topics.values()));
         Map<TopicPartition, Offset> offsets = new HashMap<>();
         for (var topic : ((ListOffsetsResponse) send(request).responseBody()).topics()) {
             for (var each : topic.partitions()) {
-                offsets.put(new TopicPartition(topic.name(), each.partitionIndex()),
-                        new Offset(Errors.forCode(each.errorCode()), new OffsetAndEpoch(each.offset(), each.leaderEpoch())));
+                offsets.put(
+                        new TopicPartition(topic.name(), each.partitionIndex()),
+                        new Offset(
+                                Errors.forCode(each.errorCode()),
+                                new OffsetAndEpoch(each.offset(), each.leaderEpoch())));
             }
         }
         return cursor -> offsets.getOrDefault(cursor.name(), Offset.MISSING);
     }
 
     /** Sends OffsetForLeaderEpoch. */
-    Function<FetchCursor, Offset> epochEnds(List<FetchCursor> cursors, ToIntFunction<FetchCursor> epoch) {
+    Function<FetchCursor, Offset> epochEnds(
+            List<FetchCursor> cursors, ToIntFunction<FetchCursor> epoch) {
         Map<String, OffsetForLeaderTopic> topics = new HashMap<>();
         for (FetchCursor cursor : cursors) {
-            topics.computeIfAbsent(cursor.name().topic(), name -> new OffsetForLeaderTopic().setTopic(name))
+            topics.computeIfAbsent(
+                            cursor.name().topic(),
+                            name -> new OffsetForLeaderTopic().setTopic(name))
                     .partitions()
-                    .add(new OffsetForLeaderPartition()
-                            .setPartition(cursor.name().partition())
-                            .setCurrentLeaderEpoch(cursor.sourceEpoch())
-                            .setLeaderEpoch(epoch.applyAsInt(cursor)));
+                    .add(
+                            new OffsetForLeaderPartition()
+                                    .setPartition(cursor.name().partition())
+                                    .setCurrentLeaderEpoch(cursor.sourceEpoch())
+                                    .setLeaderEpoch(epoch.applyAsInt(cursor)));
         }
         OffsetForLeaderTopicCollection all = new OffsetForLeaderTopicCollection();
         all.addAll(topics.values());
-        var response = (OffsetsForLeaderEpochResponse) send(OffsetsForLeaderEpochRequest.Builder.forConsumer(all)).responseBody();
+        var response =
+                (OffsetsForLeaderEpochResponse)
+                        send(OffsetsForLeaderEpochRequest.Builder.forConsumer(all)).responseBody();
         Map<TopicPartition, Offset> ends = new HashMap<>();
         for (var topic : response.data().topics()) {
             for (var each : topic.partitions()) {
-                ends.put(new TopicPartition(topic.topic(), each.partition()),
-                        new Offset(Errors.forCode(each.errorCode()), new OffsetAndEpoch(each.endOffset(), each.leaderEpoch())));
+                ends.put(
+                        new TopicPartition(topic.topic(), each.partition()),
+                        new Offset(
+                                Errors.forCode(each.errorCode()),
+                                new OffsetAndEpoch(each.endOffset(), each.leaderEpoch())));
             }
         }
         return cursor -> ends.getOrDefault(cursor.name(), Offset.MISSING);
@@ -173,10 +205,13 @@ final class LeaderConnection implements AutoCloseable {
      */
     Predicate<FetchCursor> sameTopics(Stream<TopicPartition> partitions, String clusterId) {
         List<String> names = partitions.map(TopicPartition::topic).distinct().toList();
-        MetadataResponse response = (MetadataResponse) send(new MetadataRequest.Builder(names, false)).responseBody();
+        MetadataResponse response =
+                (MetadataResponse) send(new MetadataRequest.Builder(names, false)).responseBody();
         if (!clusterId.equals(response.clusterId())) {
-            throw new MlogException(ErrorCode.INCONSISTENT_CLUSTER_ID,
-                    "%s belongs to cluster %s instead of %s: check the source's advertised.listeners".formatted(this, response.clusterId(), clusterId));
+            throw new MlogException(
+                    ErrorCode.INCONSISTENT_CLUSTER_ID,
+                    "%s belongs to cluster %s instead of %s: check the source's advertised.listeners"
+                            .formatted(this, response.clusterId(), clusterId));
         }
         return cursor -> {
             var topic = response.data().topics().find(cursor.name().topic());
@@ -207,8 +242,12 @@ final class LeaderConnection implements AutoCloseable {
     private List<ClientResponse> poll(long timeoutMs) {
         NetworkClientUtils.maybeThrowAuthFailure(client, node);
         if (client.connectionFailed(node) || cancelled.getAsBoolean()) {
-            throw memory.shortage().orElseGet(() -> new MlogException(ErrorCode.BROKER_NOT_AVAILABLE,
-                    this + " does not respond: check that it runs, and that every mlog broker can reach this address"));
+            throw memory.shortage()
+                    .orElseGet(() ->
+                            new MlogException(
+                                    ErrorCode.BROKER_NOT_AVAILABLE,
+                                    this
+                                            + " does not respond: check that it runs, and that every mlog broker can reach this address"));
         }
         return client.poll(timeoutMs, Time.SYSTEM.milliseconds());
     }

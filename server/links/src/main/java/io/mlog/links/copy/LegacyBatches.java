@@ -38,8 +38,8 @@ public final class LegacyBatches {
     }
 
     /**
-     * Converts some of the leading legacy batches, and advances the position past them. The result's
-     * capacity stays taken from {@code room}.
+     * Converts some of the leading legacy batches, and advances the position past them. The
+     * result's capacity stays taken from {@code room}.
      *
      * @param fromOffset earlier records are omitted, because compaction moves the start of a set
      * @throws MlogException CORRUPT_MESSAGE, or a failure of {@link Room#take}
@@ -47,15 +47,25 @@ public final class LegacyBatches {
     public static ByteBuffer convert(ByteBuffer records, long fromOffset, Room room) {
         ByteArrayOutputStream converted = new ByteArrayOutputStream();
         int at = records.position();
-        while (converted.size() < CHUNK_BYTES && BatchCopy.isWhole(records, at) && isLegacy(records, at)) {
+        while (converted.size() < CHUNK_BYTES
+                && BatchCopy.isWhole(records, at)
+                && isLegacy(records, at)) {
             int size = BatchHeader.sizeBytes(records, at);
             try {
                 ByteBuffer batch = convertOne(records.slice(at, size), fromOffset, room);
-                converted.write(batch.array(), batch.arrayOffset() + batch.position(), batch.remaining());
-            } catch (IOException | KafkaException | IllegalArgumentException | IndexOutOfBoundsException e) {
-                throw new MlogException(ErrorCode.CORRUPT_MESSAGE,
+                converted.write(
+                        batch.array(), batch.arrayOffset() + batch.position(), batch.remaining());
+            } catch (IOException
+                    | KafkaException
+                    | IllegalArgumentException
+                    | IndexOutOfBoundsException e) {
+                throw new MlogException(
+                        ErrorCode.CORRUPT_MESSAGE,
                         "the source's batch at offset %d in message format v%d is invalid: %s"
-                                .formatted(BatchHeader.baseOffset(records, at), BatchHeader.magic(records, at), e.getMessage()));
+                                .formatted(
+                                        BatchHeader.baseOffset(records, at),
+                                        BatchHeader.magic(records, at),
+                                        e.getMessage()));
             }
             at += size;
         }
@@ -64,8 +74,10 @@ public final class LegacyBatches {
         return ByteBuffer.wrap(converted.toByteArray());
     }
 
-    private static ByteBuffer convertOne(ByteBuffer bytes, long fromOffset, Room room) throws IOException {
-        AbstractLegacyRecordBatch outer = message(MemoryRecords.readableRecords(bytes).firstBatch());
+    private static ByteBuffer convertOne(ByteBuffer bytes, long fromOffset, Room room)
+            throws IOException {
+        AbstractLegacyRecordBatch outer =
+                message(MemoryRecords.readableRecords(bytes).firstBatch());
         Compression codec = Compression.of(outer.compressionType()).build();
         ByteBuffer plain = outer.isCompressed() ? decompress(outer, codec, room) : bytes;
         room.take(outer.isCompressed() ? 0 : (long) COPIES * plain.remaining());
@@ -90,11 +102,22 @@ public final class LegacyBatches {
                     continue;
                 }
                 if (builder == null) {
-                    builder = MemoryRecords.builder(ByteBuffer.allocate(BatchHeader.SIZE + bytes.remaining()),
-                            RecordBatch.MAGIC_VALUE_V2, codec,
-                            appendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME, offset, outer.timestamp());
+                    builder =
+                            MemoryRecords.builder(
+                                    ByteBuffer.allocate(BatchHeader.SIZE + bytes.remaining()),
+                                    RecordBatch.MAGIC_VALUE_V2,
+                                    codec,
+                                    appendTime
+                                            ? TimestampType.LOG_APPEND_TIME
+                                            : TimestampType.CREATE_TIME,
+                                    offset,
+                                    outer.timestamp());
                 }
-                builder.appendWithOffset(offset, appendTime ? outer.timestamp() : message.timestamp(), message.key(), message.value());
+                builder.appendWithOffset(
+                        offset,
+                        appendTime ? outer.timestamp() : message.timestamp(),
+                        message.key(),
+                        message.value());
             }
         } finally {
             if (builder != null) {
@@ -114,15 +137,18 @@ public final class LegacyBatches {
     }
 
     /** Kafka's own iterator would allocate any size that the compressed data claims. */
-    private static ByteBuffer decompress(AbstractLegacyRecordBatch outer, Compression codec, Room room) throws IOException {
+    private static ByteBuffer decompress(
+            AbstractLegacyRecordBatch outer, Compression codec, Room room) throws IOException {
         if (!outer.hasValue()) {
             throw new IOException("it is compressed, but has no value");
         }
         ByteArrayOutputStream plain = new ByteArrayOutputStream();
         byte[] chunk = new byte[CHUNK_BYTES];
-        try (InputStream in = outer.compressionType() == CompressionType.SNAPPY
-                ? new SnappyBlocks(outer.value(), Integer.MAX_VALUE, room)
-                : codec.wrapForInput(outer.value(), outer.magic(), BufferSupplier.NO_CACHING)) {
+        try (InputStream in =
+                outer.compressionType() == CompressionType.SNAPPY
+                        ? new SnappyBlocks(outer.value(), Integer.MAX_VALUE, room)
+                        : codec.wrapForInput(
+                                outer.value(), outer.magic(), BufferSupplier.NO_CACHING)) {
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 room.take((long) COPIES * count);
                 plain.write(chunk, 0, count);

@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One link's copy on this broker. Its thread reads the source's metadata, and assigns each partition
- * to the fetcher of its source leader. That thread owns the fetchers, and the monitor guards the
- * bandwidth.
+ * One link's copy on this broker. Its thread reads the source's metadata, and assigns each
+ * partition to the fetcher of its source leader. That thread owns the fetchers, and the monitor
+ * guards the bandwidth.
  */
 final class LinkCopy {
     private static final Logger LOG = LoggerFactory.getLogger(LinkCopy.class);
@@ -67,7 +67,9 @@ final class LinkCopy {
         this.thread = context.workers().start("mlog-link-copy-" + link.name(), this::run);
     }
 
-    /** Sets the FOLLOWING partitions that this broker leads, and its part of the bandwidth limit. */
+    /**
+     * Sets the FOLLOWING partitions that this broker leads, and its part of the bandwidth limit.
+     */
     synchronized void update(Link link, Set<CopiedPartition> led, long bytesPerSecond) {
         bandwidth.limit(bytesPerSecond, nowMs());
         if (!link.equals(definition) || !led.equals(partitions)) {
@@ -92,7 +94,9 @@ final class LinkCopy {
             }
             long fromMs = nowMs();
             long earlyMs = EARLY_REFRESH.delayMs(++early);
-            for (long leftMs = earlyMs; leftMs > 0 && !closed; leftMs = fromMs + (outdated.get() ? earlyMs : REFRESH_MS) - nowMs()) {
+            for (long leftMs = earlyMs;
+                    leftMs > 0 && !closed;
+                    leftMs = fromMs + (outdated.get() ? earlyMs : REFRESH_MS) - nowMs()) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(leftMs));
             }
             early = outdated.get() ? early : 0;
@@ -107,17 +111,26 @@ final class LinkCopy {
         try {
             Source source = sources.of(link);
             closeFetchers((_, fetcher) -> !fetcher.uses(source));
-            MetadataResponse metadata = source.metadata(led.stream().map(each -> each.local().name().topic()).distinct().toList());
+            MetadataResponse metadata =
+                    source.metadata(
+                            led.stream()
+                                    .map(each -> each.local().name().topic())
+                                    .distinct()
+                                    .toList());
             Map<Node, Map<CopiedPartition, Integer>> byLeader = route(led, metadata, steps);
             closeFetchers((node, _) -> !byLeader.containsKey(node));
             byLeader.forEach((node, assigned) ->
-                    fetchers.computeIfAbsent(node, _ -> new SourceFetcher(this, source, node, buffers, context)).assign(assigned));
+                    fetchers.computeIfAbsent(
+                                    node,
+                                    _ -> new SourceFetcher(this, source, node, buffers, context))
+                            .assign(assigned));
         } catch (RuntimeException e) {
             String reason = explain(e);
             // The operator may have corrected the address during the request.
-            boolean otherCluster = e instanceof MlogException known
-                    && known.code() == ErrorCode.INCONSISTENT_CLUSTER_ID
-                    && links().link(name()).equals(Optional.of(link));
+            boolean otherCluster =
+                    e instanceof MlogException known
+                            && known.code() == ErrorCode.INCONSISTENT_CLUSTER_ID
+                            && links().link(name()).equals(Optional.of(link));
             for (CopiedPartition partition : led) {
                 retry(partition, reason);
                 if (otherCluster) {
@@ -128,11 +141,21 @@ final class LinkCopy {
         submit(List.copyOf(steps));
     }
 
-    /** Groups the partitions by their source leader, and adds the metadata changes that they need. */
-    private Map<Node, Map<CopiedPartition, Integer>> route(Set<CopiedPartition> led, MetadataResponse metadata, Set<LinkStep> steps) {
+    /**
+     * Groups the partitions by their source leader, and adds the metadata changes that they need.
+     */
+    private Map<Node, Map<CopiedPartition, Integer>> route(
+            Set<CopiedPartition> led, MetadataResponse metadata, Set<LinkStep> steps) {
         Map<TopicPartition, MetadataResponsePartition> described = new HashMap<>();
-        metadata.data().topics().forEach(topic ->
-                topic.partitions().forEach(each -> described.put(new TopicPartition(topic.name(), each.partitionIndex()), each)));
+        metadata.data()
+                .topics()
+                .forEach(topic ->
+                        topic.partitions()
+                                .forEach(each ->
+                                        described.put(
+                                                new TopicPartition(
+                                                        topic.name(), each.partitionIndex()),
+                                                each)));
         Map<Node, Map<CopiedPartition, Integer>> byLeader = new HashMap<>();
         for (CopiedPartition partition : led) {
             Partition local = partition.local();
@@ -140,23 +163,43 @@ final class LinkCopy {
             var there = described.get(local.name());
             Node leader = there == null ? null : metadata.brokersById().get(there.leaderId());
             if (topic == null || topic.errorCode() != Errors.NONE.code()) {
-                retry(partition, explain(topic == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.forCode(topic.errorCode())));
+                retry(
+                        partition,
+                        explain(
+                                topic == null
+                                        ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                                        : Errors.forCode(topic.errorCode())));
             } else if (topic.topicId().equals(Uuid.ZERO_UUID)) {
-                retry(partition, "the source reports no topic ID: set its inter.broker.protocol.version to 2.8 or newer");
+                retry(
+                        partition,
+                        "the source reports no topic ID: set its inter.broker.protocol.version to 2.8 or newer");
             } else if (!topic.topicId().equals(partition.sourceId())) {
-                String reason = "topic %s was deleted and recreated on the source, where its ID is now %s instead of %s"
-                        .formatted(topic.name(), topic.topicId(), partition.sourceId());
+                String reason =
+                        "topic %s was deleted and recreated on the source, where its ID is now %s instead of %s"
+                                .formatted(topic.name(), topic.topicId(), partition.sourceId());
                 retry(partition, reason);
                 stop(partition, StopCause.TOPIC_RECREATED, reason).ifPresent(steps::add);
             } else if (there == null || leader == null || there.leaderEpoch() < 0) {
-                retry(partition, "the partition has no leader on the source: check the source's brokers");
+                retry(
+                        partition,
+                        "the partition has no leader on the source: check the source's brokers");
             } else if (byLeader.size() >= MAX_FETCHERS && !byLeader.containsKey(leader)) {
-                retry(partition, "a link fetches from at most %d source brokers: divide the topics among several links".formatted(MAX_FETCHERS));
+                retry(
+                        partition,
+                        "a link fetches from at most %d source brokers: divide the topics among several links"
+                                .formatted(MAX_FETCHERS));
             } else {
-                byLeader.computeIfAbsent(leader, _ -> new HashMap<>()).put(partition, there.leaderEpoch());
-                local.linked().position()
-                        .filter(position -> LinkedTopic.needsHigherEpoch(position.leaderEpoch(), there.leaderEpoch()))
-                        .ifPresent(_ -> steps.add(new LinkStep.RaiseEpoch(local.topicId(), there.leaderEpoch())));
+                byLeader.computeIfAbsent(leader, _ -> new HashMap<>())
+                        .put(partition, there.leaderEpoch());
+                local.linked()
+                        .position()
+                        .filter(position ->
+                                LinkedTopic.needsHigherEpoch(
+                                        position.leaderEpoch(), there.leaderEpoch()))
+                        .ifPresent(_ ->
+                                steps.add(
+                                        new LinkStep.RaiseEpoch(
+                                                local.topicId(), there.leaderEpoch())));
             }
         }
         return byLeader;
@@ -170,28 +213,36 @@ final class LinkCopy {
     }
 
     private Optional<LinkStep> stop(CopiedPartition partition, StopCause cause, String reason) {
-        return partition.local().linked().position()
+        return partition
+                .local()
+                .linked()
+                .position()
                 .filter(_ -> partition.isWanted(links()))
                 .map(position -> partition.stop(position, cause, position.logEndOffset(), reason));
     }
 
     private void closeFetchers(BiPredicate<Node, SourceFetcher> unneeded) {
-        Map.copyOf(fetchers).forEach((node, fetcher) -> {
-            if (unneeded.test(node, fetcher)) {
-                fetchers.remove(node);
-                fetcher.close();
-            }
-        });
+        Map.copyOf(fetchers)
+                .forEach((node, fetcher) -> {
+                    if (unneeded.test(node, fetcher)) {
+                        fetchers.remove(node);
+                        fetcher.close();
+                    }
+                });
     }
 
     /** Commits the steps, and blocks. After a failure, the caller finds their causes again. */
     void submit(List<LinkStep> steps) {
         try {
             for (int from = 0; from < steps.size() && !closed; from += STEPS_PER_COMMAND) {
-                List<LinkStep> part = steps.subList(from, Math.min(steps.size(), from + STEPS_PER_COMMAND));
+                List<LinkStep> part =
+                        steps.subList(from, Math.min(steps.size(), from + STEPS_PER_COMMAND));
                 LinkSteps.commit(context.log(), part);
                 part.stream()
-                        .flatMap(step -> step instanceof LinkStep.Stop stop ? Stream.of(stop.stop().message()) : Stream.empty())
+                        .flatMap(step ->
+                                step instanceof LinkStep.Stop stop
+                                        ? Stream.of(stop.stop().message())
+                                        : Stream.empty())
                         .distinct()
                         .forEach(message -> LOG.warn("link {} stops copying: {}", name(), message));
             }
@@ -210,7 +261,9 @@ final class LinkCopy {
     }
 
     static String explain(RuntimeException failure) {
-        return failure instanceof MlogException known ? known.reason() : "a request to the source failed: " + failure;
+        return failure instanceof MlogException known
+                ? known.reason()
+                : "a request to the source failed: " + failure;
     }
 
     synchronized long charge(long bytes) {
@@ -260,7 +313,9 @@ final class LinkCopy {
         return thread;
     }
 
-    /** Waits briefly. A thread that is still waiting for the source ends later, without an effect. */
+    /**
+     * Waits briefly. A thread that is still waiting for the source ends later, without an effect.
+     */
     static void awaitEnd(List<Thread> threads) {
         try {
             for (Thread each : threads) {

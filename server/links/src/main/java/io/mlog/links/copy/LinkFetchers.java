@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the copy of each link while this broker leads a FOLLOWING partition of that link, and reports
- * on those copies. The monitor guards the changes, and readers take no lock.
+ * Runs the copy of each link while this broker leads a FOLLOWING partition of that link, and
+ * reports on those copies. The monitor guards the changes, and readers take no lock.
  */
 public final class LinkFetchers implements Feature {
     private final FeatureContext context;
@@ -59,8 +59,13 @@ public final class LinkFetchers implements Feature {
             }
             if (!following.isEmpty()) {
                 leaders.retainAll(image.brokers().keySet());
-                long bytesPerSecond = link.bytesPerSecond() == Link.UNLIMITED ? 0 : Math.max(1, link.bytesPerSecond() / leaders.size());
-                copies.computeIfAbsent(link.name(), _ -> new LinkCopy(context, sources, buffers, link)).update(link, following, bytesPerSecond);
+                long bytesPerSecond =
+                        link.bytesPerSecond() == Link.UNLIMITED
+                                ? 0
+                                : Math.max(1, link.bytesPerSecond() / leaders.size());
+                copies.computeIfAbsent(
+                                link.name(), _ -> new LinkCopy(context, sources, buffers, link))
+                        .update(link, following, bytesPerSecond);
                 ended.remove(link.name());
             }
         }
@@ -72,15 +77,24 @@ public final class LinkFetchers implements Feature {
     public DescribeLinkedPartitions.Response progress(String link) {
         MetadataImage image = context.log().image();
         long nowMs = context.timer().nowMs();
-        return new DescribeLinkedPartitions.Response(topics(image, link).stream()
-                .flatMap(topic -> ledPartitions(topic).stream())
-                .flatMap(partition -> partition.local().linked().position()
-                        .map(position -> partition.describe(position, image.links(), nowMs)).stream())
-                .toList());
+        return new DescribeLinkedPartitions.Response(
+                topics(image, link).stream()
+                        .flatMap(topic -> ledPartitions(topic).stream())
+                        .flatMap(partition ->
+                                partition
+                                        .local()
+                                        .linked()
+                                        .position()
+                                        .map(position ->
+                                                partition.describe(position, image.links(), nowMs))
+                                        .stream())
+                        .toList());
     }
 
     static List<TopicImage> topics(MetadataImage image, String link) {
-        return image.links().topicsOf(link).stream().flatMap(topic -> image.topic(topic.id()).stream()).toList();
+        return image.links().topicsOf(link).stream()
+                .flatMap(topic -> image.topic(topic.id()).stream())
+                .toList();
     }
 
     private List<CopiedPartition> ledPartitions(TopicImage topic) {
@@ -90,7 +104,10 @@ public final class LinkFetchers implements Feature {
                 Partition local = context.hosted().find(new TopicPartition(topic.name(), index));
                 if (local != null && local.topicId().equals(topic.id())) {
                     CopiedPartition known = led.get(local);
-                    partitions.add(known != null ? known : new CopiedPartition(local, context.timer().nowMs()));
+                    partitions.add(
+                            known != null
+                                    ? known
+                                    : new CopiedPartition(local, context.timer().nowMs()));
                 }
             }
         }

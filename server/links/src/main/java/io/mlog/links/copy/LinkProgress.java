@@ -50,7 +50,9 @@ public final class LinkProgress {
         Map<TopicPartition, Partition> current = new HashMap<>();
         for (Partition each : reported) {
             TopicPartition name = new TopicPartition(each.topic(), each.partition());
-            if (image.partition(name).filter(p -> p.leaderEpoch() <= each.leaderEpoch()).isPresent()) {
+            if (image.partition(name)
+                    .filter(p -> p.leaderEpoch() <= each.leaderEpoch())
+                    .isPresent()) {
                 current.merge(name, each, (a, b) -> a.leaderEpoch() > b.leaderEpoch() ? a : b);
             }
         }
@@ -59,7 +61,11 @@ public final class LinkProgress {
 
     private CompletableFuture<List<Partition>> request(BrokerImage leader, Link link) {
         return context.client()
-                .call(LANE, Route.to(leader.rpcAddress()), new DescribeLinkedPartitions.Request(link.name()), TIMEOUT_MS)
+                .call(
+                        LANE,
+                        Route.to(leader.rpcAddress()),
+                        new DescribeLinkedPartitions.Request(link.name()),
+                        TIMEOUT_MS)
                 .thenApply(DescribeLinkedPartitions.Response::partitions)
                 .exceptionally(_ -> List.of());
     }

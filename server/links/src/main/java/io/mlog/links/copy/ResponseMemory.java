@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of one connection's responses, which stay valid until {@link #releaseAll}. A response
- * that exceeds a fetch buffer counts as work on the heap. Owned by the fetcher's thread, which waits
- * here for memory.
+ * that exceeds a fetch buffer counts as work on the heap. Owned by the fetcher's thread, which
+ * waits here for memory.
  */
 final class ResponseMemory implements MemoryPool {
     private static final int SMALL_BYTES = 16 << 10;
@@ -46,8 +46,11 @@ final class ResponseMemory implements MemoryPool {
                 offHeapBytes += bytes;
             }
         } catch (MlogException e) {
-            shortage = new MlogException(e.code(),
-                    "this broker has no memory for a response of %d bytes from the source: give the broker more memory, and raise MLOG_HEAP".formatted(bytes));
+            shortage =
+                    new MlogException(
+                            e.code(),
+                            "this broker has no memory for a response of %d bytes from the source: give the broker more memory, and raise MLOG_HEAP"
+                                    .formatted(bytes));
             throw shortage;
         }
         return ByteBuffer.allocate(bytes);

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that copies from one broker of the source, and reconnects after a failure. A slow or
- * silent broker therefore delays only the partitions that it leads. Any thread may call the methods.
+ * silent broker therefore delays only the partitions that it leads. Any thread may call the
+ * methods.
  */
 final class SourceFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(SourceFetcher.class);
@@ -28,13 +29,16 @@ final class SourceFetcher {
     private volatile Map<CopiedPartition, Integer> assigned = Map.of();
     private volatile boolean closed;
 
-    SourceFetcher(LinkCopy link, Source source, Node node, FetchBuffers buffers, FeatureContext context) {
+    SourceFetcher(
+            LinkCopy link, Source source, Node node, FetchBuffers buffers, FeatureContext context) {
         this.link = link;
         this.source = source;
         this.node = node;
         this.buffers = buffers;
         this.memory = context.memory();
-        this.thread = context.workers().start("mlog-link-fetcher-" + link.name() + "-" + node.id(), this::run);
+        this.thread =
+                context.workers()
+                        .start("mlog-link-fetcher-" + link.name() + "-" + node.id(), this::run);
     }
 
     /** Sets the partitions, each with its leader epoch on the source. */
@@ -59,14 +63,17 @@ final class SourceFetcher {
     private void run() {
         int failures = 0;
         while (!closed) {
-            try (LeaderConnection connection = new LeaderConnection(source, node, new ResponseMemory(buffers, memory), () -> closed)) {
+            try (LeaderConnection connection =
+                    new LeaderConnection(
+                            source, node, new ResponseMemory(buffers, memory), () -> closed)) {
                 FetchRounds rounds = new FetchRounds(link, connection, buffers.bufferBytes());
                 while (!closed) {
                     pause(rounds.run(assigned));
                     failures = 0;
                 }
             } catch (RuntimeException e) {
-                // Kafka's parsers throw many kinds of exceptions, and no source may stop this broker.
+                // Kafka's parsers throw many kinds of exceptions, and no source may stop this
+                // broker.
                 if (!closed) {
                     failed(e, ++failures);
                 }

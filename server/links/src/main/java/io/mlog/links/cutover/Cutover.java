@@ -49,7 +49,14 @@ public final class Cutover implements Switch {
     private final CutoverChecks checks;
 
     /** {@code beforeFence} copies what the link no longer copies after the promotion. */
-    public Cutover(FeatureContext context, Sources sources, LinkProgress progress, SourceFence fence, GroupSync groups, CutoverChecks checks, List<LinkTask> beforeFence) {
+    public Cutover(
+            FeatureContext context,
+            Sources sources,
+            LinkProgress progress,
+            SourceFence fence,
+            GroupSync groups,
+            CutoverChecks checks,
+            List<LinkTask> beforeFence) {
         this.context = context;
         this.sources = sources;
         this.progress = progress;
@@ -62,16 +69,20 @@ public final class Cutover implements Switch {
     @Override
     public Response plan(Link link, List<String> names, Request request) {
         List<MovingTopic> topics = MovingTopic.unpromoted(context.log().image(), link, names);
-        return topics.isEmpty() ? nothingToPromote(names) : checks.plan(link, topics, request.noFence());
+        return topics.isEmpty()
+                ? nothingToPromote(names)
+                : checks.plan(link, topics, request.noFence());
     }
 
     static Response nothingToPromote(List<String> names) {
-        return Response.plan("already promoted: " + listed(names), List.of(), List.of(), List.of(), List.of());
+        return Response.plan(
+                "already promoted: " + listed(names), List.of(), List.of(), List.of(), List.of());
     }
 
     @Override
     public void run(SwitchJob job) {
-        List<String> names = names(MovingTopic.unpromoted(context.log().image(), job.link(), job.topics()));
+        List<String> names =
+                names(MovingTopic.unpromoted(context.log().image(), job.link(), job.topics()));
         if (!names.isEmpty()) {
             new Attempt(job, names).run();
         }
@@ -82,9 +93,12 @@ public final class Cutover implements Switch {
         if (liftFence(job)) {
             return;
         }
-        if (selected(job).stream().allMatch(topic -> topic.linked().state() == LinkState.PROMOTED)) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
-                    "the topics are already promoted: use 'mlog link rollback %s' to return to the source".formatted(job.link().name()));
+        if (selected(job).stream()
+                .allMatch(topic -> topic.linked().state() == LinkState.PROMOTED)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the topics are already promoted: use 'mlog link rollback %s' to return to the source"
+                            .formatted(job.link().name()));
         }
         job.note("no following topic was fenced, so nothing was changed");
     }
@@ -96,12 +110,15 @@ public final class Cutover implements Switch {
             // An isolated controller may not know that its successor has promoted the topics.
             LinkSteps.await(context.log().barrier());
             job.check();
-            List<String> fenced = names(SourceFence.recorded(MovingTopic.in(LinkState.FOLLOWING, selected(job))));
+            List<String> fenced =
+                    names(SourceFence.recorded(MovingTopic.in(LinkState.FOLLOWING, selected(job))));
             fence.lift(job.link(), fenced);
             lifted.addAll(fenced);
         });
         if (!lifted.isEmpty()) {
-            job.note("removed the fence: the source accepts writes to %s again".formatted(listed(lifted)));
+            job.note(
+                    "removed the fence: the source accepts writes to %s again"
+                            .formatted(listed(lifted)));
         }
         return !lifted.isEmpty();
     }
@@ -109,7 +126,9 @@ public final class Cutover implements Switch {
     /** The job's topics that still exist. */
     private List<MovingTopic> selected(SwitchJob job) {
         Set<String> names = Set.copyOf(job.topics());
-        return MovingTopic.all(context.log().image(), job.link()).stream().filter(topic -> names.contains(topic.name())).toList();
+        return MovingTopic.all(context.log().image(), job.link()).stream()
+                .filter(topic -> names.contains(topic.name()))
+                .toList();
     }
 
     /** The state of one run, owned by the job's thread. */
@@ -130,7 +149,9 @@ public final class Cutover implements Switch {
             this.job = job;
             this.names = names;
             this.fenced = !job.request().noFence();
-            this.rules = new CutoverRules(fenced ? CutoverRules.QUIET_MS : CutoverRules.UNFENCED_QUIET_MS);
+            this.rules =
+                    new CutoverRules(
+                            fenced ? CutoverRules.QUIET_MS : CutoverRules.UNFENCED_QUIET_MS);
         }
 
         void run() {
@@ -151,7 +172,10 @@ public final class Cutover implements Switch {
             }
             job.note("promoted %s: move the clients to this cluster".formatted(listed(names)));
             awaitLeaders(job, progress, selected(job));
-            List<MovingTopic> others = MovingTopic.in(LinkState.FOLLOWING, MovingTopic.all(context.log().image(), job.link()));
+            List<MovingTopic> others =
+                    MovingTopic.in(
+                            LinkState.FOLLOWING,
+                            MovingTopic.all(context.log().image(), job.link()));
             if (!others.isEmpty()) {
                 job.note("still following the source: " + listed(names(others)));
             }
@@ -178,7 +202,11 @@ public final class Cutover implements Switch {
             long lag = 0;
             for (CutoverRules.Ends each : compare(topics, local)) {
                 behind += Math.max(0, each.sourceEnd() - each.committed());
-                lag += Math.max(each.sourceEnd(), requireNonNull(local.get(each.partition())).sourceEnd()) - each.committed();
+                lag +=
+                        Math.max(
+                                        each.sourceEnd(),
+                                        requireNonNull(local.get(each.partition())).sourceEnd())
+                                - each.committed();
             }
             if (lag < smallestLag) {
                 smallestLag = lag;
@@ -186,11 +214,13 @@ public final class Cutover implements Switch {
             }
             if (behind == 0) {
                 ends = Map.of();
-                if (CutoverRules.lagIsSmall(nowMs() - endsReadAtMs, nowMs() - fromMs) && job.unattendedMs() <= ATTENDED_MS) {
+                if (CutoverRules.lagIsSmall(nowMs() - endsReadAtMs, nowMs() - fromMs)
+                        && job.unattendedMs() <= ATTENDED_MS) {
                     return Optional.empty();
                 }
             }
-            return Optional.of("waiting for the link to catch up: the lag is " + Plural.of(lag, "offset"));
+            return Optional.of(
+                    "waiting for the link to catch up: the lag is " + Plural.of(lag, "offset"));
         }
 
         /** A task's lasting failure is already a finding, and may concern other topics. */
@@ -202,7 +232,9 @@ public final class Cutover implements Switch {
                     if (failure instanceof MlogException known && SwitchJob.isTransient(known)) {
                         throw known;
                     }
-                    job.note("configs, ACLs or quotas may differ from the source: " + failure.getMessage());
+                    job.note(
+                            "configs, ACLs or quotas may differ from the source: "
+                                    + failure.getMessage());
                 }
             });
         }
@@ -227,15 +259,23 @@ public final class Cutover implements Switch {
             Map<TopicPartition, Partition> local = progress.of(job.link());
             long fromMs = nowMs();
             readEnds(topics);
-            return stalled(topics, local).or(() -> rules.obstacle(compare(topics, local), fromMs, nowMs()));
+            return stalled(topics, local)
+                    .or(() -> rules.obstacle(compare(topics, local), fromMs, nowMs()));
         }
 
         private void promote() {
             List<LinkStep> steps = new ArrayList<>();
             for (MovingTopic topic : topics()) {
                 // The metadata rejects too few offsets, if a partition has just been added.
-                steps.add(new LinkStep.CutOver(topic.id(),
-                        topic.partitions().stream().map(ends::get).filter(Objects::nonNull).map(SourceEnds.End::logEnd).toList(), fenced));
+                steps.add(
+                        new LinkStep.CutOver(
+                                topic.id(),
+                                topic.partitions().stream()
+                                        .map(ends::get)
+                                        .filter(Objects::nonNull)
+                                        .map(SourceEnds.End::logEnd)
+                                        .toList(),
+                                fenced));
             }
             job.check();
             try {
@@ -247,7 +287,10 @@ public final class Cutover implements Switch {
             }
         }
 
-        /** The fence stays if the promotion may still take effect, or both clusters would accept writes. */
+        /**
+         * The fence stays if the promotion may still take effect, or both clusters would accept
+         * writes.
+         */
         private void undo() {
             String reason = "the promotion may still take effect";
             try {
@@ -257,8 +300,12 @@ public final class Cutover implements Switch {
             } catch (MlogException failure) {
                 reason = failure.reason();
             }
-            if (fenced && !SourceFence.recorded(MovingTopic.in(LinkState.FOLLOWING, selected(job))).isEmpty()) {
-                job.note("the source may still be fenced (%s): repeat the command, or add --abort to remove the fence".formatted(reason));
+            if (fenced
+                    && !SourceFence.recorded(MovingTopic.in(LinkState.FOLLOWING, selected(job)))
+                            .isEmpty()) {
+                job.note(
+                        "the source may still be fenced (%s): repeat the command, or add --abort to remove the fence"
+                                .formatted(reason));
             }
         }
 
@@ -268,19 +315,30 @@ public final class Cutover implements Switch {
             ends = read.partitions();
         }
 
-        private Optional<String> stalled(List<MovingTopic> topics, Map<TopicPartition, Partition> local) {
+        private Optional<String> stalled(
+                List<MovingTopic> topics, Map<TopicPartition, Partition> local) {
             List<TopicPartition> partitions = MovingTopic.partitions(topics);
             return ends.keySet().equals(new HashSet<>(partitions))
                     ? CutoverChecks.notCopying(partitions, local)
-                    : Optional.of("the topics have %s partitions on the source and %s here".formatted(ends.size(), partitions.size()));
+                    : Optional.of(
+                            "the topics have %s partitions on the source and %s here"
+                                    .formatted(ends.size(), partitions.size()));
         }
 
-        private List<CutoverRules.Ends> compare(List<MovingTopic> topics, Map<TopicPartition, Partition> local) {
-            return MovingTopic.partitions(topics).stream().map(name -> {
-                SourceEnds.End there = requireNonNull(ends.get(name));
-                Partition here = requireNonNull(local.get(name));
-                return new CutoverRules.Ends(name, there.logEnd(), there.lastStable(), here.highWatermark(), here.lastStableOffset());
-            }).toList();
+        private List<CutoverRules.Ends> compare(
+                List<MovingTopic> topics, Map<TopicPartition, Partition> local) {
+            return MovingTopic.partitions(topics).stream()
+                    .map(name -> {
+                        SourceEnds.End there = requireNonNull(ends.get(name));
+                        Partition here = requireNonNull(local.get(name));
+                        return new CutoverRules.Ends(
+                                name,
+                                there.logEnd(),
+                                there.lastStable(),
+                                here.highWatermark(),
+                                here.lastStableOffset());
+                    })
+                    .toList();
         }
 
         /** The current topics. Throws if one has been stopped, or if the link has been paused. */
@@ -303,11 +361,15 @@ public final class Cutover implements Switch {
         try {
             job.await(() -> {
                 Set<TopicPartition> led = progress.of(job.link()).keySet();
-                return MovingTopic.partitions(topics).stream().filter(name -> !led.contains(name))
-                        .findFirst().map(name -> "waiting for the leader of " + name);
+                return MovingTopic.partitions(topics).stream()
+                        .filter(name -> !led.contains(name))
+                        .findFirst()
+                        .map(name -> "waiting for the leader of " + name);
             });
         } catch (MlogException failure) {
-            job.note("not all partitions accept writes yet (%s): run 'mlog why cluster'".formatted(failure.reason()));
+            job.note(
+                    "not all partitions accept writes yet (%s): run 'mlog why cluster'"
+                            .formatted(failure.reason()));
         }
     }
 }

@@ -50,22 +50,35 @@ public final class Failover implements Switch {
         for (MovingTopic topic : topics) {
             CutoverChecks.afterRollback(link, topic).ifPresent(blockers::add);
             if (!topic.linked().truncations().isEmpty()) {
-                blockers.add("%s is being truncated: repeat the command, or select other topics with --topics".formatted(topic.name()));
+                blockers.add(
+                        "%s is being truncated: repeat the command, or select other topics with --topics"
+                                .formatted(topic.name()));
             }
         }
-        List<String> warnings = losses(link.name(), MovingTopic.partitions(MovingTopic.in(LinkState.FOLLOWING, topics)), progress.of(link));
-        warnings.add("a transaction can be committed in some partitions and aborted in others, and group offsets can be ahead of a processor's output");
+        List<String> warnings =
+                losses(
+                        link.name(),
+                        MovingTopic.partitions(MovingTopic.in(LinkState.FOLLOWING, topics)),
+                        progress.of(link));
+        warnings.add(
+                "a transaction can be committed in some partitions and aborted in others, and group offsets can be ahead of a processor's output");
         warnings.add("the source is not fenced: keep producers away from it if it returns");
-        warnings.add(link.sourceIsMlog()
-                ? "a later return to the source removes its uncopied records, and saves them in files"
-                : "a rollback to Kafka will not be possible after a failover");
+        warnings.add(
+                link.sourceIsMlog()
+                        ? "a later return to the source removes its uncopied records, and saves them in files"
+                        : "a rollback to Kafka will not be possible after a failover");
         return Response.plan(
-                "The failover makes %s writable in this cluster, without the source: %s".formatted(Plural.of(topics.size(), "topic"), listed(names(topics))),
-                names(topics), List.of(), warnings, blockers);
+                "The failover makes %s writable in this cluster, without the source: %s"
+                        .formatted(Plural.of(topics.size(), "topic"), listed(names(topics))),
+                names(topics),
+                List.of(),
+                warnings,
+                blockers);
     }
 
     /** What these partitions lose, as far as their leaders know the source. */
-    static List<String> losses(String link, List<TopicPartition> partitions, Map<TopicPartition, Partition> local) {
+    static List<String> losses(
+            String link, List<TopicPartition> partitions, Map<TopicPartition, Partition> local) {
         List<String> uncopied = new ArrayList<>();
         List<TopicPartition> unknown = new ArrayList<>();
         List<TopicPartition> open = new ArrayList<>();
@@ -85,21 +98,32 @@ public final class Failover implements Switch {
             failing |= here.error().isPresent();
             if (here.sourceEnd() > here.logEndOffset()) {
                 lost += here.sourceEnd() - here.logEndOffset();
-                uncopied.add("%s offsets %s to %s".formatted(name, here.logEndOffset(), here.sourceEnd() - 1));
+                uncopied.add(
+                        "%s offsets %s to %s"
+                                .formatted(name, here.logEndOffset(), here.sourceEnd() - 1));
             }
         }
         List<String> losses = new ArrayList<>();
         if (oldestMs >= 0 && oldestMs < RECENT_MS && !failing) {
-            losses.add("the source still responds: 'mlog link cutover %s' would lose nothing".formatted(link));
+            losses.add(
+                    "the source still responds: 'mlog link cutover %s' would lose nothing"
+                            .formatted(link));
         }
         if (lost > 0) {
-            losses.add("at least %s not copied, and will be lost: %s".formatted(Plural.of(lost, "offset is", "offsets are"), listed(uncopied)));
+            losses.add(
+                    "at least %s not copied, and will be lost: %s"
+                            .formatted(
+                                    Plural.of(lost, "offset is", "offsets are"), listed(uncopied)));
         }
         if (oldestMs >= 0) {
-            losses.add("records that the source accepted after its last response, up to %s s ago, will be lost".formatted(oldestMs / 1000 + 1));
+            losses.add(
+                    "records that the source accepted after its last response, up to %s s ago, will be lost"
+                            .formatted(oldestMs / 1000 + 1));
         }
         if (!unknown.isEmpty()) {
-            losses.add("the source's end is unknown for %s: all uncopied records will be lost".formatted(listed(unknown)));
+            losses.add(
+                    "the source's end is unknown for %s: all uncopied records will be lost"
+                            .formatted(listed(unknown)));
         }
         if (!open.isEmpty()) {
             losses.add("open transactions will be aborted in " + listed(open));
@@ -109,11 +133,17 @@ public final class Failover implements Switch {
 
     @Override
     public void run(SwitchJob job) {
-        job.retry(() -> LinkSteps.commit(context.log(), pending(job).stream().map(topic -> new LinkStep.BeginFailover(topic.id())).toList()));
+        job.retry(() ->
+                LinkSteps.commit(
+                        context.log(),
+                        pending(job).stream()
+                                .map(topic -> new LinkStep.BeginFailover(topic.id()))
+                                .toList()));
         job.await(() -> promoteReady(job));
         job.note("promoted %s: move the clients to this cluster".formatted(listed(job.topics())));
         job.note("new records follow a gap of %s offsets".formatted(RemoteLog.GAP_OFFSETS));
-        Cutover.awaitLeaders(job, progress, MovingTopic.named(context.log().image(), job.link(), job.topics()));
+        Cutover.awaitLeaders(
+                job, progress, MovingTopic.named(context.log().image(), job.link(), job.topics()));
     }
 
     /** A partition without a leader delays only its own topic. */
@@ -138,13 +168,24 @@ public final class Failover implements Switch {
         if (!ready.isEmpty()) {
             new SchemaSync(context).raiseIds(List.copyOf(ready.keySet()));
             LinkSteps.commit(context.log(), List.copyOf(ready.values()));
-            job.note("the copied records end before these offsets: " + listed(local.values().stream()
-                    .filter(each -> ready.containsKey(each.topic()))
-                    .map(each -> "%s-%s at %s".formatted(each.topic(), each.partition(), each.copiedEndOffset()))
-                    .sorted().toList()));
+            job.note(
+                    "the copied records end before these offsets: "
+                            + listed(
+                                    local.values().stream()
+                                            .filter(each -> ready.containsKey(each.topic()))
+                                            .map(each ->
+                                                    "%s-%s at %s"
+                                                            .formatted(
+                                                                    each.topic(),
+                                                                    each.partition(),
+                                                                    each.copiedEndOffset()))
+                                            .sorted()
+                                            .toList()));
             job.progressed();
         }
-        return waiting.isEmpty() ? Optional.empty() : Optional.of("waiting for the leaders and in-sync replicas of " + listed(waiting));
+        return waiting.isEmpty()
+                ? Optional.empty()
+                : Optional.of("waiting for the leaders and in-sync replicas of " + listed(waiting));
     }
 
     private List<MovingTopic> pending(SwitchJob job) {
@@ -153,6 +194,8 @@ public final class Failover implements Switch {
 
     @Override
     public void abort(SwitchJob job) {
-        throw new MlogException(ErrorCode.INVALID_REQUEST, "a failover cannot be aborted, because it has changed the logs: repeat it to finish it");
+        throw new MlogException(
+                ErrorCode.INVALID_REQUEST,
+                "a failover cannot be aborted, because it has changed the logs: repeat it to finish it");
     }
 }

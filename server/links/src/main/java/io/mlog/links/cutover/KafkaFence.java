@@ -74,42 +74,56 @@ final class KafkaFence implements Fencing {
 
     /**
      * Chooses the ACL only for a topic that already has an ACL. With {@code
-     * allow.everyone.if.no.acl.found}, a first ACL would lock out the topic's readers. Without
-     * that setting, only super users can write to such a topic.
+     * allow.everyone.if.no.acl.found}, a first ACL would lock out the topic's readers. Without that
+     * setting, only super users can write to such a topic.
      */
     Map<String, Fence> choose(Link link, List<String> topics) {
         Source source = sources.of(link);
         SourceAccess access = SourceAccess.read(source, topics);
         Set<AclBinding> acls = access.allowsOnCluster(AclOperation.ALTER) ? acls(source) : Set.of();
-        Set<ResourcePattern> patterns = acls.stream().map(AclBinding::pattern).collect(Collectors.toSet());
+        Set<ResourcePattern> patterns =
+                acls.stream().map(AclBinding::pattern).collect(Collectors.toSet());
         Map<String, Fence> fences = new HashMap<>();
         List<String> bySize = new ArrayList<>();
         for (String topic : topics) {
             var applies = new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.MATCH);
             if (patterns.stream().anyMatch(applies::matches)) {
-                fences.put(topic, new Fence(FenceMethod.ACL, acls.contains(denial(topic)) ? Optional.of("denied") : Optional.empty()));
+                fences.put(
+                        topic,
+                        new Fence(
+                                FenceMethod.ACL,
+                                acls.contains(denial(topic))
+                                        ? Optional.of("denied")
+                                        : Optional.empty()));
             } else {
                 bySize.add(topic);
             }
         }
         List<String> denied = access.lacking(AclOperation.ALTER_CONFIGS, bySize);
         if (!denied.isEmpty()) {
-            throw new MlogException(ErrorCode.POLICY_VIOLATION,
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
                     ("the link's user may not fence %s on the source: grant it ALTER on the cluster or"
-                            + " ALTER_CONFIGS on the topics, or stop the producers and use --no-fence")
+                                    + " ALTER_CONFIGS on the topics, or stop the producers and use --no-fence")
                             .formatted(MovingTopic.listed(denied)));
         }
-        ownLimits(source, SourceEnds.requireBrokers(source.metadata(List.of())).iterator().next(), bySize)
-                .forEach((topic, limit) -> fences.put(topic, new Fence(FenceMethod.MESSAGE_SIZE, limit)));
+        ownLimits(
+                        source,
+                        SourceEnds.requireBrokers(source.metadata(List.of())).iterator().next(),
+                        bySize)
+                .forEach((topic, limit) ->
+                        fences.put(topic, new Fence(FenceMethod.MESSAGE_SIZE, limit)));
         return fences;
     }
 
     private static Set<AclBinding> acls(Source source) {
         try {
             var filter = new AclBindingFilter(ALL_TOPICS, AccessControlEntryFilter.ANY);
-            return Set.copyOf(source.await(source.admin().describeAcls(filter).values(), "list the ACLs"));
+            return Set.copyOf(
+                    source.await(source.admin().describeAcls(filter).values(), "list the ACLs"));
         } catch (MlogException failure) {
-            if (Stream.of(failure.getSuppressed()).anyMatch(SecurityDisabledException.class::isInstance)) {
+            if (Stream.of(failure.getSuppressed())
+                    .anyMatch(SecurityDisabledException.class::isInstance)) {
                 return Set.of();
             }
             throw failure;
@@ -131,7 +145,8 @@ final class KafkaFence implements Fencing {
         MetadataResponse metadata = source.metadata(names);
         List<AclBinding> denials = new ArrayList<>();
         Map<String, Optional<String>> limits = new HashMap<>();
-        for (MovingTopic topic : SourceFence.recorded(MovingTopic.named(log.image(), link, names))) {
+        for (MovingTopic topic :
+                SourceFence.recorded(MovingTopic.named(log.image(), link, names))) {
             Fence fence = topic.linked().sourceFence().orElseThrow();
             if (!changesSource(fence)) {
                 continue;
@@ -146,8 +161,11 @@ final class KafkaFence implements Fencing {
         setDenials(source, denials, fenced);
         setLimits(source, limits);
         for (Node broker : SourceEnds.requireBrokers(metadata)) {
-            awaitOn(broker, () -> hasDenials(source, broker, denials, fenced)
-                    && ownLimits(source, broker, limits.keySet()).equals(limits));
+            awaitOn(
+                    broker,
+                    () ->
+                            hasDenials(source, broker, denials, fenced)
+                                    && ownLimits(source, broker, limits.keySet()).equals(limits));
         }
     }
 
@@ -158,16 +176,25 @@ final class KafkaFence implements Fencing {
         if (present) {
             source.await(source.admin().createAcls(denials).all(), "add the fence's ACLs");
         } else {
-            source.await(source.admin().deleteAcls(denials.stream().map(AclBinding::toFilter).toList()).all(), "remove the fence's ACLs");
+            source.await(
+                    source.admin()
+                            .deleteAcls(denials.stream().map(AclBinding::toFilter).toList())
+                            .all(),
+                    "remove the fence's ACLs");
         }
     }
 
     private static void setLimits(Source source, Map<String, Optional<String>> limits) {
         Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-        limits.forEach((topic, limit) -> changes.put(
-                new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                List.of(new AlterConfigOp(new ConfigEntry(CONFIG, limit.orElse("")),
-                        limit.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE))));
+        limits.forEach((topic, limit) ->
+                changes.put(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                        List.of(
+                                new AlterConfigOp(
+                                        new ConfigEntry(CONFIG, limit.orElse("")),
+                                        limit.isPresent()
+                                                ? AlterConfigOp.OpType.SET
+                                                : AlterConfigOp.OpType.DELETE))));
         source.await(source.admin().incrementalAlterConfigs(changes).all(), "change " + CONFIG);
     }
 
@@ -175,18 +202,23 @@ final class KafkaFence implements Fencing {
     private static void awaitOn(Node broker, BooleanSupplier applied) {
         for (int check = 1; !applied.getAsBoolean(); check++) {
             if (check == PROPAGATION_CHECKS) {
-                throw new MlogException(ErrorCode.REQUEST_TIMED_OUT,
-                        "broker %s of the source has not applied the change of the fence".formatted(broker.id()));
+                throw new MlogException(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "broker %s of the source has not applied the change of the fence"
+                                .formatted(broker.id()));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PROPAGATION.delayMs(check)));
         }
     }
 
-    private static boolean hasDenials(Source source, Node broker, List<AclBinding> denials, boolean present) {
+    private static boolean hasDenials(
+            Source source, Node broker, List<AclBinding> denials, boolean present) {
         if (denials.isEmpty()) {
             return true;
         }
-        var request = new DescribeAclsRequest.Builder(new AclBindingFilter(ALL_TOPICS, DENY_WRITE.toFilter()));
+        var request =
+                new DescribeAclsRequest.Builder(
+                        new AclBindingFilter(ALL_TOPICS, DENY_WRITE.toFilter()));
         DescribeAclsResponse response = source.send(broker, request, DescribeAclsResponse.class);
         SourceEnds.requireNoError(response.data().errorCode(), "its ACLs");
         Set<AclBinding> found = new HashSet<>(DescribeAclsResponse.aclBindings(response.acls()));
@@ -194,24 +226,40 @@ final class KafkaFence implements Fencing {
     }
 
     /** The limit of each topic; empty if the topic uses the broker's default. */
-    private static Map<String, Optional<String>> ownLimits(Source source, Node broker, Collection<String> topics) {
+    private static Map<String, Optional<String>> ownLimits(
+            Source source, Node broker, Collection<String> topics) {
         Map<String, Optional<String>> limits = new HashMap<>();
         if (topics.isEmpty()) {
             return limits;
         }
-        var request = new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(topics.stream()
-                .map(topic -> new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic)
-                        .setConfigurationKeys(List.of(CONFIG)))
-                .toList()));
-        for (var topic : source.send(broker, request, DescribeConfigsResponse.class).data().results()) {
+        var request =
+                new DescribeConfigsRequest.Builder(
+                        new DescribeConfigsRequestData()
+                                .setResources(
+                                        topics.stream()
+                                                .map(topic ->
+                                                        new DescribeConfigsResource()
+                                                                .setResourceType(
+                                                                        ConfigResource.Type.TOPIC
+                                                                                .id())
+                                                                .setResourceName(topic)
+                                                                .setConfigurationKeys(
+                                                                        List.of(CONFIG)))
+                                                .toList()));
+        for (var topic :
+                source.send(broker, request, DescribeConfigsResponse.class).data().results()) {
             SourceEnds.requireNoError(topic.errorCode(), "the configs of " + topic.resourceName());
-            limits.put(topic.resourceName(), topic.configs().stream()
-                    .filter(config -> config.name().equals(CONFIG)
-                            && config.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id())
-                    .findFirst()
-                    .map(config -> config.value()));
+            limits.put(
+                    topic.resourceName(),
+                    topic.configs().stream()
+                            .filter(config ->
+                                    config.name().equals(CONFIG)
+                                            && config.configSource()
+                                                    == DescribeConfigsResponse.ConfigSource
+                                                            .TOPIC_CONFIG
+                                                            .id())
+                            .findFirst()
+                            .map(config -> config.value()));
         }
         return limits;
     }
@@ -222,12 +270,26 @@ final class KafkaFence implements Fencing {
             return Optional.empty();
         }
         String server = "--bootstrap-server " + link.bootstrap().getFirst();
-        return Optional.of(fence.method() == FenceMethod.ACL
-                ? new Change("add an ACL that denies WRITE on topic %s to User:*".formatted(topic),
-                        "kafka-acls.sh %s --remove --deny-principal 'User:*' --operation Write --topic %s".formatted(server, topic))
-                : new Change("set %s=%s on topic %s".formatted(CONFIG, MARKER_BYTES, topic),
-                        "kafka-configs.sh %s --alter --topic %s %s".formatted(server, topic,
-                                fence.previous().map(limit -> "--add-config " + CONFIG + "=" + limit).orElse("--delete-config " + CONFIG))));
+        return Optional.of(
+                fence.method() == FenceMethod.ACL
+                        ? new Change(
+                                "add an ACL that denies WRITE on topic %s to User:*"
+                                        .formatted(topic),
+                                "kafka-acls.sh %s --remove --deny-principal 'User:*' --operation Write --topic %s"
+                                        .formatted(server, topic))
+                        : new Change(
+                                "set %s=%s on topic %s".formatted(CONFIG, MARKER_BYTES, topic),
+                                "kafka-configs.sh %s --alter --topic %s %s"
+                                        .formatted(
+                                                server,
+                                                topic,
+                                                fence.previous()
+                                                        .map(limit ->
+                                                                "--add-config "
+                                                                        + CONFIG
+                                                                        + "="
+                                                                        + limit)
+                                                        .orElse("--delete-config " + CONFIG))));
     }
 
     /** An ACL that the source already had belongs to its operator. */
@@ -236,6 +298,7 @@ final class KafkaFence implements Fencing {
     }
 
     private static AclBinding denial(String topic) {
-        return new AclBinding(new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL), DENY_WRITE);
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL), DENY_WRITE);
     }
 }

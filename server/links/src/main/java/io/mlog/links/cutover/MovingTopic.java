@@ -25,13 +25,18 @@ public record MovingTopic(TopicImage image, LinkedTopic linked) {
     /** The link's topics in the order of their names. */
     public static List<MovingTopic> all(MetadataImage image, Link link) {
         return image.links().topicsOf(link.name()).stream()
-                .flatMap(linked -> image.topic(linked.id()).map(topic -> new MovingTopic(topic, linked)).stream())
+                .flatMap(linked ->
+                        image
+                                .topic(linked.id())
+                                .map(topic -> new MovingTopic(topic, linked))
+                                .stream())
                 .sorted(Comparator.comparing(MovingTopic::name))
                 .toList();
     }
 
     /** Throws {@link MlogException} if one of the topics does not belong to the link. */
-    public static List<MovingTopic> named(MetadataImage image, Link link, Collection<String> names) {
+    public static List<MovingTopic> named(
+            MetadataImage image, Link link, Collection<String> names) {
         Set<String> missing = new TreeSet<>(names);
         List<MovingTopic> found = new ArrayList<>();
         for (MovingTopic topic : all(image, link)) {
@@ -40,15 +45,19 @@ public record MovingTopic(TopicImage image, LinkedTopic linked) {
             }
         }
         if (!missing.isEmpty()) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
                     "link %s does not have %s: 'mlog link describe %s' lists its topics"
                             .formatted(link.name(), listed(missing), link.name()));
         }
         return found;
     }
 
-    public static List<MovingTopic> unpromoted(MetadataImage image, Link link, Collection<String> names) {
-        return named(image, link, names).stream().filter(topic -> topic.linked.state() != LinkState.PROMOTED).toList();
+    public static List<MovingTopic> unpromoted(
+            MetadataImage image, Link link, Collection<String> names) {
+        return named(image, link, names).stream()
+                .filter(topic -> topic.linked.state() != LinkState.PROMOTED)
+                .toList();
     }
 
     public static List<MovingTopic> in(LinkState state, List<MovingTopic> topics) {

@@ -56,11 +56,15 @@ public record SourceEnds(Map<TopicPartition, End> partitions, List<String> missi
             for (var partition : metadata.data().topics().find(topic.name()).partitions()) {
                 Node leader = brokers.get(partition.leaderId());
                 if (leader == null) {
-                    throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE,
-                            "%s-%s has no leader on the source".formatted(topic.name(), partition.partitionIndex()));
+                    throw new MlogException(
+                            ErrorCode.LEADER_NOT_AVAILABLE,
+                            "%s-%s has no leader on the source"
+                                    .formatted(topic.name(), partition.partitionIndex()));
                 }
                 leaders.computeIfAbsent(leader, _ -> new Led(source, leader, new HashMap<>()))
-                        .topics.computeIfAbsent(topic.name(), _ -> new ArrayList<>()).add(partition);
+                        .topics
+                        .computeIfAbsent(topic.name(), _ -> new ArrayList<>())
+                        .add(partition);
             }
         }
         Map<TopicPartition, End> ends = new HashMap<>();
@@ -82,7 +86,8 @@ public record SourceEnds(Map<TopicPartition, End> partitions, List<String> missi
     /** A broker that has just started knows no brokers, and reports every topic as unknown. */
     static Collection<Node> requireBrokers(MetadataResponse metadata) {
         if (metadata.data().brokers().isEmpty()) {
-            throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "the source has not loaded its metadata yet");
+            throw new MlogException(
+                    ErrorCode.BROKER_NOT_AVAILABLE, "the source has not loaded its metadata yet");
         }
         return metadata.brokers();
     }
@@ -91,36 +96,51 @@ public record SourceEnds(Map<TopicPartition, End> partitions, List<String> missi
         Errors error = Errors.forCode(code);
         if (error != Errors.NONE) {
             throw new MlogException(
-                    error.exception() instanceof RetriableException ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
+                    error.exception() instanceof RetriableException
+                            ? ErrorCode.BROKER_NOT_AVAILABLE
+                            : ErrorCode.INVALID_REQUEST,
                     "the source returns %s for %s".formatted(error, subject));
         }
     }
 
     /** The partitions that one broker of the source leads. */
-    private record Led(Source source, Node leader, Map<String, List<MetadataResponsePartition>> topics) {
+    private record Led(
+            Source source, Node leader, Map<String, List<MetadataResponsePartition>> topics) {
         void readInto(Map<TopicPartition, End> ends) {
             Map<TopicPartition, Long> stable = latest(IsolationLevel.READ_COMMITTED);
             Map<TopicPartition, Long> logEnds = endsOfCurrentEpochs();
             if (logEnds.containsValue(-1L)) {
                 // Message formats before v2 have no leader epochs.
-                latest(IsolationLevel.READ_UNCOMMITTED).forEach((name, end) -> logEnds.merge(name, end, Math::max));
+                latest(IsolationLevel.READ_UNCOMMITTED)
+                        .forEach((name, end) -> logEnds.merge(name, end, Math::max));
             }
-            logEnds.forEach((name, end) -> ends.put(name, new End(end, stable.getOrDefault(name, -1L))));
+            logEnds.forEach(
+                    (name, end) -> ends.put(name, new End(end, stable.getOrDefault(name, -1L))));
         }
 
         private Map<TopicPartition, Long> endsOfCurrentEpochs() {
             var asked = new OffsetForLeaderTopicCollection();
-            topics.forEach((name, partitions) -> asked.add(new OffsetForLeaderTopic()
-                    .setTopic(name)
-                    .setPartitions(partitions.stream()
-                            .map(each -> new OffsetForLeaderPartition()
-                                    .setPartition(each.partitionIndex())
-                                    .setCurrentLeaderEpoch(each.leaderEpoch())
-                                    .setLeaderEpoch(each.leaderEpoch()))
-                            .toList())));
+            topics.forEach((name, partitions) ->
+                    asked.add(
+                            new OffsetForLeaderTopic()
+                                    .setTopic(name)
+                                    .setPartitions(
+                                            partitions.stream()
+                                                    .map(each ->
+                                                            new OffsetForLeaderPartition()
+                                                                    .setPartition(
+                                                                            each.partitionIndex())
+                                                                    .setCurrentLeaderEpoch(
+                                                                            each.leaderEpoch())
+                                                                    .setLeaderEpoch(
+                                                                            each.leaderEpoch()))
+                                                    .toList())));
             var request = OffsetsForLeaderEpochRequest.Builder.forConsumer(asked);
             Map<TopicPartition, Long> ends = new HashMap<>();
-            for (var topic : source.send(leader, request, OffsetsForLeaderEpochResponse.class).data().topics()) {
+            for (var topic :
+                    source.send(leader, request, OffsetsForLeaderEpochResponse.class)
+                            .data()
+                            .topics()) {
                 for (var partition : topic.partitions()) {
                     TopicPartition name = new TopicPartition(topic.topic(), partition.partition());
                     requireNoError(partition.errorCode(), name);
@@ -132,19 +152,29 @@ public record SourceEnds(Map<TopicPartition, End> partitions, List<String> missi
 
         private Map<TopicPartition, Long> latest(IsolationLevel isolation) {
             List<ListOffsetsTopic> asked = new ArrayList<>();
-            topics.forEach((name, partitions) -> asked.add(new ListOffsetsTopic()
-                    .setName(name)
-                    .setPartitions(partitions.stream()
-                            .map(each -> new ListOffsetsPartition()
-                                    .setPartitionIndex(each.partitionIndex())
-                                    .setCurrentLeaderEpoch(each.leaderEpoch())
-                                    .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP))
-                            .toList())));
-            var request = ListOffsetsRequest.Builder.forConsumer(true, isolation).setTargetTimes(asked);
+            topics.forEach((name, partitions) ->
+                    asked.add(
+                            new ListOffsetsTopic()
+                                    .setName(name)
+                                    .setPartitions(
+                                            partitions.stream()
+                                                    .map(each ->
+                                                            new ListOffsetsPartition()
+                                                                    .setPartitionIndex(
+                                                                            each.partitionIndex())
+                                                                    .setCurrentLeaderEpoch(
+                                                                            each.leaderEpoch())
+                                                                    .setTimestamp(
+                                                                            ListOffsetsRequest
+                                                                                    .LATEST_TIMESTAMP))
+                                                    .toList())));
+            var request =
+                    ListOffsetsRequest.Builder.forConsumer(true, isolation).setTargetTimes(asked);
             Map<TopicPartition, Long> ends = new HashMap<>();
             for (var topic : source.send(leader, request, ListOffsetsResponse.class).topics()) {
                 for (var partition : topic.partitions()) {
-                    TopicPartition name = new TopicPartition(topic.name(), partition.partitionIndex());
+                    TopicPartition name =
+                            new TopicPartition(topic.name(), partition.partitionIndex());
                     requireNoError(partition.errorCode(), name);
                     ends.put(name, partition.offset());
                 }

@@ -38,7 +38,10 @@ public final class SourceFence {
         Map<String, Fence> fences = new TreeMap<>();
         List<String> open = new ArrayList<>();
         for (MovingTopic topic : topics) {
-            topic.linked().sourceFence().ifPresentOrElse(fence -> fences.put(topic.name(), fence), () -> open.add(topic.name()));
+            topic.linked()
+                    .sourceFence()
+                    .ifPresentOrElse(
+                            fence -> fences.put(topic.name(), fence), () -> open.add(topic.name()));
         }
         if (link.sourceIsMlog()) {
             open.forEach(name -> fences.put(name, new Fence(FenceMethod.MLOG, Optional.empty())));
@@ -51,8 +54,10 @@ public final class SourceFence {
     /** What the fence changes on the source, and how an operator undoes that. */
     public static Optional<Change> change(Link link, String topic, Fence fence) {
         return fence.method() == FenceMethod.MLOG
-                ? Optional.of(new Change("make topic %s read-only".formatted(topic),
-                        "mlog link rollback %s --topics %s".formatted(link.name(), topic)))
+                ? Optional.of(
+                        new Change(
+                                "make topic %s read-only".formatted(topic),
+                                "mlog link rollback %s --topics %s".formatted(link.name(), topic)))
                 : KafkaFence.change(link, topic, fence);
     }
 
@@ -60,9 +65,13 @@ public final class SourceFence {
     public void apply(Link link, List<String> names) {
         List<MovingTopic> topics = MovingTopic.named(context.log().image(), link, names);
         Map<String, Fence> fences = plan(link, topics);
-        LinkSteps.commit(context.log(), topics.stream()
-                .map(topic -> new LinkStep.RecordFence(topic.id(), requireNonNull(fences.get(topic.name()))))
-                .toList());
+        LinkSteps.commit(
+                context.log(),
+                topics.stream()
+                        .map(topic ->
+                                new LinkStep.RecordFence(
+                                        topic.id(), requireNonNull(fences.get(topic.name()))))
+                        .toList());
         fencing(link).apply(link, names);
     }
 
@@ -71,7 +80,9 @@ public final class SourceFence {
         List<MovingTopic> fenced = recorded(MovingTopic.named(context.log().image(), link, names));
         if (!fenced.isEmpty()) {
             fencing(link).lift(link, MovingTopic.names(fenced));
-            LinkSteps.commit(context.log(), fenced.stream().map(topic -> new LinkStep.ClearFence(topic.id())).toList());
+            LinkSteps.commit(
+                    context.log(),
+                    fenced.stream().map(topic -> new LinkStep.ClearFence(topic.id())).toList());
         }
     }
 

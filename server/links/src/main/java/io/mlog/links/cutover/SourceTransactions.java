@@ -25,34 +25,62 @@ final class SourceTransactions {
     /** Those of {@code all} topics that share a transactional producer with {@code moving}. */
     static SortedSet<String> sharedWith(Source source, List<String> moving, List<MovingTopic> all) {
         Map<Long, Set<String>> topics = new HashMap<>();
-        forEachProducer(source, MovingTopic.partitions(all), (partition, producer) -> {
-            boolean transactional = producer.coordinatorEpoch().isPresent() || producer.currentTransactionStartOffset().isPresent();
-            if (transactional && (topics.size() < MAX_PRODUCERS || topics.containsKey(producer.producerId()))) {
-                topics.computeIfAbsent(producer.producerId(), _ -> new HashSet<>()).add(partition.topic());
-            }
-        });
+        forEachProducer(
+                source,
+                MovingTopic.partitions(all),
+                (partition, producer) -> {
+                    boolean transactional =
+                            producer.coordinatorEpoch().isPresent()
+                                    || producer.currentTransactionStartOffset().isPresent();
+                    if (transactional
+                            && (topics.size() < MAX_PRODUCERS
+                                    || topics.containsKey(producer.producerId()))) {
+                        topics.computeIfAbsent(producer.producerId(), _ -> new HashSet<>())
+                                .add(partition.topic());
+                    }
+                });
         return CutoverRules.sharingTransactions(moving, topics.values());
     }
 
     /** Those partitions with an open transaction whose last record is older than that time. */
-    static SortedSet<String> idleSince(Source source, List<TopicPartition> partitions, long timestampMs) {
+    static SortedSet<String> idleSince(
+            Source source, List<TopicPartition> partitions, long timestampMs) {
         SortedSet<String> idle = new TreeSet<>();
-        forEachProducer(source, partitions, (partition, producer) -> {
-            if (producer.currentTransactionStartOffset().isPresent() && producer.lastTimestamp() < timestampMs) {
-                idle.add(partition.toString());
-            }
-        });
+        forEachProducer(
+                source,
+                partitions,
+                (partition, producer) -> {
+                    if (producer.currentTransactionStartOffset().isPresent()
+                            && producer.lastTimestamp() < timestampMs) {
+                        idle.add(partition.toString());
+                    }
+                });
         return idle;
     }
 
-    private static void forEachProducer(Source source, List<TopicPartition> partitions, BiConsumer<TopicPartition, ProducerState> action) {
+    private static void forEachProducer(
+            Source source,
+            List<TopicPartition> partitions,
+            BiConsumer<TopicPartition, ProducerState> action) {
         for (int from = 0; from < partitions.size(); from += PARTITIONS_PER_REQUEST) {
-            var asked = partitions.subList(from, Math.min(partitions.size(), from + PARTITIONS_PER_REQUEST)).stream()
-                    .map(each -> new org.apache.kafka.common.TopicPartition(each.topic(), each.partition()))
-                    .toList();
+            var asked =
+                    partitions
+                            .subList(
+                                    from,
+                                    Math.min(partitions.size(), from + PARTITIONS_PER_REQUEST))
+                            .stream()
+                            .map(each ->
+                                    new org.apache.kafka.common.TopicPartition(
+                                            each.topic(), each.partition()))
+                            .toList();
             source.await(source.admin().describeProducers(asked).all(), "describe the producers")
-                    .forEach((name, state) -> state.activeProducers().forEach(producer ->
-                            action.accept(new TopicPartition(name.topic(), name.partition()), producer)));
+                    .forEach((name, state) ->
+                            state.activeProducers()
+                                    .forEach(producer ->
+                                            action.accept(
+                                                    new TopicPartition(
+                                                            name.topic(), name.partition()),
+                                                    producer)));
         }
     }
 }

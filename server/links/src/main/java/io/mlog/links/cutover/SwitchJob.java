@@ -89,7 +89,8 @@ public final class SwitchJob {
             }
             status(found.get());
             if (context.timer().nowMs() - progressedAtMs >= timeoutMs) {
-                throw new MlogException(ErrorCode.REQUEST_TIMED_OUT,
+                throw new MlogException(
+                        ErrorCode.REQUEST_TIMED_OUT,
                         "timed out after %s ms: %s".formatted(timeoutMs, found.get()));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE.delayMs(attempt)));
@@ -132,7 +133,8 @@ public final class SwitchJob {
     public synchronized void note(String sentence) {
         LOG.info("{} of link {}: {}", request.kind(), request.name(), sentence);
         if (notes.size() <= MAX_NOTES) {
-            notes.add(notes.size() < MAX_NOTES ? sentence : "the controller's log has further notes");
+            notes.add(
+                    notes.size() < MAX_NOTES ? sentence : "the controller's log has further notes");
         }
     }
 
@@ -167,7 +169,8 @@ public final class SwitchJob {
 
     synchronized Response poll() {
         polledAtMs = context.timer().nowMs();
-        return new Response(outcome.getNow(Phase.RUNNING), status, List.of(), List.of(), notes, List.of());
+        return new Response(
+                outcome.getNow(Phase.RUNNING), status, List.of(), List.of(), notes, List.of());
     }
 
     /** The job ends at its next {@link #check}. */

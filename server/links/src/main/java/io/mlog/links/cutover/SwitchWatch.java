@@ -45,39 +45,57 @@ public final class SwitchWatch implements LinkTask {
     @Override
     public void run(Link link) {
         MetadataImage image = log.image();
-        lateWrites.keySet().removeIf(id -> image.links().topic(id).filter(SwitchWatch::isWatched).isEmpty());
-        List<MovingTopic> watched = MovingTopic.all(image, link).stream().filter(topic -> isWatched(topic.linked())).toList();
+        lateWrites
+                .keySet()
+                .removeIf(id -> image.links().topic(id).filter(SwitchWatch::isWatched).isEmpty());
+        List<MovingTopic> watched =
+                MovingTopic.all(image, link).stream()
+                        .filter(topic -> isWatched(topic.linked()))
+                        .toList();
         if (watched.isEmpty()) {
             return;
         }
         try {
             Source source = sources.of(link);
             var ends = SourceEnds.read(source, MovingTopic.images(watched)).partitions();
-            MetadataResponse metadata = source.metadata(link.sourceIsMlog() ? MovingTopic.names(watched) : List.of());
+            MetadataResponse metadata =
+                    source.metadata(link.sourceIsMlog() ? MovingTopic.names(watched) : List.of());
             for (MovingTopic topic : watched) {
-                lateWrites.put(topic.id(), followsThisCluster(metadata, topic) ? List.of() : afterCutover(topic, ends));
+                lateWrites.put(
+                        topic.id(),
+                        followsThisCluster(metadata, topic)
+                                ? List.of()
+                                : afterCutover(topic, ends));
             }
         } catch (MlogException failure) {
-            throw new MlogException(failure.code(),
-                    "cannot check for writes after the cutover (%s); if the source is retired, run 'mlog link delete %s'".formatted(failure.reason(), link.name()));
+            throw new MlogException(
+                    failure.code(),
+                    "cannot check for writes after the cutover (%s); if the source is retired, run 'mlog link delete %s'"
+                            .formatted(failure.reason(), link.name()));
         }
     }
 
     /** Only a reverse link raises the source's leader epochs above those of this cluster. */
     private static boolean followsThisCluster(MetadataResponse source, MovingTopic topic) {
         var found = source.data().topics().find(topic.name());
-        return found != null && found.partitions().stream().anyMatch(partition -> partition.leaderEpoch() > topic.linked().promotionEpoch());
+        return found != null
+                && found.partitions().stream()
+                        .anyMatch(partition ->
+                                partition.leaderEpoch() > topic.linked().promotionEpoch());
     }
 
     /** The fence of an mlog source is complete. */
     private static boolean isWatched(LinkedTopic topic) {
         return topic.state() == LinkState.PROMOTED
                 && !topic.failedOver()
-                && topic.sourceFence().filter(fence -> fence.method() == FenceMethod.MLOG).isEmpty();
+                && topic.sourceFence()
+                        .filter(fence -> fence.method() == FenceMethod.MLOG)
+                        .isEmpty();
     }
 
     /** The source may have more partitions than this cluster. */
-    private static List<String> afterCutover(MovingTopic topic, Map<TopicPartition, SourceEnds.End> ends) {
+    private static List<String> afterCutover(
+            MovingTopic topic, Map<TopicPartition, SourceEnds.End> ends) {
         List<String> late = new ArrayList<>();
         for (int index = 0; ; index++) {
             TopicPartition name = new TopicPartition(topic.name(), index);
@@ -96,33 +114,54 @@ public final class SwitchWatch implements LinkTask {
     public void report(FindingReport findings) {
         MetadataImage image = log.image();
         for (Link link : image.links().all()) {
-            Set<String> moving = Set.copyOf(switches.running(link.name()).map(SwitchJob::topics).orElse(List.of()));
+            Set<String> moving =
+                    Set.copyOf(
+                            switches.running(link.name()).map(SwitchJob::topics).orElse(List.of()));
             for (MovingTopic topic : MovingTopic.all(image, link)) {
                 List<String> late = lateWrites.getOrDefault(topic.id(), List.of());
                 if (!late.isEmpty() && isWatched(topic.linked())) {
-                    findings.topic(Level.PROBLEM, FindingCause.LINK_LATE_WRITES, topic.name(), late.size(),
+                    findings.topic(
+                            Level.PROBLEM,
+                            FindingCause.LINK_LATE_WRITES,
+                            topic.name(),
+                            late.size(),
                             ("the source of link %s has records or transaction markers from after the cutover: %s."
-                                    + " Move their producers to this cluster, and produce the missing records here."
-                                    + " Compare first, because the link may have copied the earliest ones")
+                                            + " Move their producers to this cluster, and produce the missing records here."
+                                            + " Compare first, because the link may have copied the earliest ones")
                                     .formatted(link.name(), MovingTopic.listed(late)));
                 }
                 if (!moving.contains(topic.name())) {
-                    unfinished(link, topic).ifPresent(sentence ->
-                            findings.topic(Level.PROBLEM, FindingCause.LINK_SWITCH_UNFINISHED, topic.name(), 0, sentence));
+                    unfinished(link, topic)
+                            .ifPresent(sentence ->
+                                    findings.topic(
+                                            Level.PROBLEM,
+                                            FindingCause.LINK_SWITCH_UNFINISHED,
+                                            topic.name(),
+                                            0,
+                                            sentence));
                 }
             }
         }
     }
 
     private static Optional<String> unfinished(Link link, MovingTopic topic) {
-        Optional<Kind> interrupted = switch (topic.linked().state()) {
-            case FOLLOWING -> topic.linked().sourceFence().map(_ -> Kind.CUTOVER);
-            case PROMOTING -> Optional.of(Kind.FAILOVER);
-            case FENCED -> topic.linked().rolledBack() ? Optional.empty() : Optional.of(Kind.ROLLBACK);
-            case PROMOTED -> Optional.empty();
-        };
+        Optional<Kind> interrupted =
+                switch (topic.linked().state()) {
+                    case FOLLOWING -> topic.linked().sourceFence().map(_ -> Kind.CUTOVER);
+                    case PROMOTING -> Optional.of(Kind.FAILOVER);
+                    case FENCED ->
+                            topic.linked().rolledBack()
+                                    ? Optional.empty()
+                                    : Optional.of(Kind.ROLLBACK);
+                    case PROMOTED -> Optional.empty();
+                };
         return interrupted.map(kind ->
                 "the %s of %s was interrupted, and producers cannot use either cluster: repeat 'mlog link %s %s' with the same --topics%s"
-                        .formatted(kind, topic.name(), kind, link.name(), kind == Kind.FAILOVER ? "" : ", or add --abort to undo it"));
+                        .formatted(
+                                kind,
+                                topic.name(),
+                                kind,
+                                link.name(),
+                                kind == Kind.FAILOVER ? "" : ", or add --abort to undo it"));
     }
 }

@@ -42,13 +42,17 @@ public final class Switches implements AutoCloseable {
     public Switches(FeatureContext context, Map<Kind, Switch> kinds) {
         this.context = context;
         this.kinds = Map.copyOf(kinds);
-        this.threads = context.workers().limitedByCallers("mlog-link-switch-", THREADS, Workers.OnFailure.LOG);
+        this.threads =
+                context.workers()
+                        .limitedByCallers("mlog-link-switch-", THREADS, Workers.OnFailure.LOG);
     }
 
     /** Blocks only for a plan. */
     public Response serve(Request request) {
         if (request.timeoutMs().orElse(1) <= 0) {
-            throw invalid("timeoutMs is %s, but must be positive".formatted(request.timeoutMs().getAsLong()));
+            throw invalid(
+                    "timeoutMs is %s, but must be positive"
+                            .formatted(request.timeoutMs().getAsLong()));
         }
         Link link = context.log().image().links().existing(request.name());
         Switch work = requireNonNull(kinds.get(request.kind()));
@@ -62,23 +66,36 @@ public final class Switches implements AutoCloseable {
 
     private synchronized Response start(Request request, Switch work) {
         requireOpen();
-        jobs.values().removeIf(job -> !job.isRunning()
-                && context.log().image().links().link(job.request().name()).isEmpty());
+        jobs.values()
+                .removeIf(job ->
+                        !job.isRunning()
+                                && context.log()
+                                        .image()
+                                        .links()
+                                        .link(job.request().name())
+                                        .isEmpty());
         SwitchJob job = new SwitchJob(context, request);
         Optional<SwitchJob> previous = running(request.name());
         if (previous.isPresent()) {
             SwitchJob other = previous.get();
             if (!other.isOfThisTerm()) {
-                throw new MlogException(ErrorCode.NOT_READY,
-                        "the interrupted %s is still ending: repeat the command".formatted(other.request().kind()));
+                throw new MlogException(
+                        ErrorCode.NOT_READY,
+                        "the interrupted %s is still ending: repeat the command"
+                                .formatted(other.request().kind()));
             }
-            if (covers(other, request) && other.isAbort() == job.isAbort()
+            if (covers(other, request)
+                    && other.isAbort() == job.isAbort()
                     && other.request().noFence() == request.noFence()) {
                 return other.poll();
             }
             if (!replaces(request, other.request())) {
-                throw invalid("link %s is busy with the %s of %s: wait until that has ended".formatted(
-                        request.name(), other.request().kind(), MovingTopic.listed(other.topics())));
+                throw invalid(
+                        "link %s is busy with the %s of %s: wait until that has ended"
+                                .formatted(
+                                        request.name(),
+                                        other.request().kind(),
+                                        MovingTopic.listed(other.topics())));
             }
             other.cancel("an operator has aborted it");
         }
@@ -105,11 +122,17 @@ public final class Switches implements AutoCloseable {
         SwitchJob job = jobs.get(request.name());
         return job != null && job.isOfThisTerm() && covers(job, request)
                 ? job.poll()
-                : Response.plan("this controller has not started the " + request.kind(), List.of(), List.of(), List.of(), List.of());
+                : Response.plan(
+                        "this controller has not started the " + request.kind(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of());
     }
 
     private static boolean covers(SwitchJob job, Request request) {
-        return job.request().kind() == request.kind() && Set.copyOf(job.topics()).containsAll(request.topics());
+        return job.request().kind() == request.kind()
+                && Set.copyOf(job.topics()).containsAll(request.topics());
     }
 
     /** The link's job, unless it has ended. */
@@ -119,21 +142,28 @@ public final class Switches implements AutoCloseable {
 
     private List<String> named(Link link, List<String> names) {
         MetadataImage image = context.log().image();
-        return MovingTopic.names(names.isEmpty() ? MovingTopic.all(image, link) : MovingTopic.named(image, link, names));
+        return MovingTopic.names(
+                names.isEmpty()
+                        ? MovingTopic.all(image, link)
+                        : MovingTopic.named(image, link, names));
     }
 
     /** Every pattern must match, because a typing error would otherwise leave a topic behind. */
     private List<String> matching(Link link, List<String> patterns) {
         List<String> all = named(link, List.of());
         if (all.isEmpty()) {
-            throw invalid("link %s has no topics: check it with 'mlog link describe %s'".formatted(link.name(), link.name()));
+            throw invalid(
+                    "link %s has no topics: check it with 'mlog link describe %s'"
+                            .formatted(link.name(), link.name()));
         }
         Set<String> selected = new TreeSet<>();
         for (String pattern : patterns) {
-            List<String> matches = all.stream().filter(new TopicFilter(List.of(pattern), List.of())).toList();
+            List<String> matches =
+                    all.stream().filter(new TopicFilter(List.of(pattern), List.of())).toList();
             if (matches.isEmpty()) {
-                throw invalid("the regular expression '%s' matches no topic of link %s, which has %s"
-                        .formatted(pattern, link.name(), MovingTopic.listed(all)));
+                throw invalid(
+                        "the regular expression '%s' matches no topic of link %s, which has %s"
+                                .formatted(pattern, link.name(), MovingTopic.listed(all)));
             }
             selected.addAll(matches);
         }

@@ -24,10 +24,17 @@ record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Parti
     }
 
     DescribeLinks.Link details(List<String> blockers) {
-        return describe(blockers, topics().stream()
-                .map(topic -> new DescribeLinks.Topic(imageOf(topic).name(), state(topic), imageOf(topic).partitions().size(), progress(List.of(topic))))
-                .sorted(Comparator.comparing(DescribeLinks.Topic::name))
-                .toList());
+        return describe(
+                blockers,
+                topics().stream()
+                        .map(topic ->
+                                new DescribeLinks.Topic(
+                                        imageOf(topic).name(),
+                                        state(topic),
+                                        imageOf(topic).partitions().size(),
+                                        progress(List.of(topic))))
+                        .sorted(Comparator.comparing(DescribeLinks.Topic::name))
+                        .toList());
     }
 
     private DescribeLinks.Link describe(List<String> blockers, List<DescribeLinks.Topic> shown) {
@@ -36,10 +43,17 @@ record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Parti
                 link.name(),
                 link.sourceClusterId(),
                 link.bootstrap().stream().map(HostPort::toString).toList(),
-                link.paused() ? "paused" : topics.stream().map(LinkDescription::state).reduce((a, b) -> a.equals(b) ? a : "mixed").orElse("following"),
+                link.paused()
+                        ? "paused"
+                        : topics.stream()
+                                .map(LinkDescription::state)
+                                .reduce((a, b) -> a.equals(b) ? a : "mixed")
+                                .orElse("following"),
                 topics.size(),
                 progress(topics),
-                link.bytesPerSecond() == Link.UNLIMITED ? OptionalLong.empty() : OptionalLong.of(link.bytesPerSecond()),
+                link.bytesPerSecond() == Link.UNLIMITED
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(link.bytesPerSecond()),
                 blockers,
                 shown);
     }
@@ -71,7 +85,13 @@ record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Parti
                     continue;
                 }
                 // Without fetches, the last known end of the source would suggest a lag of 0.
-                known &= !link.paused() && topic.copies(index) && report.error().isEmpty() && report.sourceEnd() >= 0 && (report.sourceEndAgeMs() <= MAX_AGE_MS || report.sourceEnd() > report.highWatermark());
+                known &=
+                        !link.paused()
+                                && topic.copies(index)
+                                && report.error().isEmpty()
+                                && report.sourceEnd() >= 0
+                                && (report.sourceEndAgeMs() <= MAX_AGE_MS
+                                        || report.sourceEnd() > report.highWatermark());
                 copied += Math.max(0, report.highWatermark() - report.logStartOffset());
                 lag += Math.max(0, report.sourceEnd() - report.highWatermark());
                 bytesPerSecond += report.bytesPerSecond();
@@ -82,7 +102,9 @@ record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Parti
                 copied,
                 known ? OptionalLong.of(lag) : OptionalLong.empty(),
                 bytesPerSecond,
-                known && lag > 0 && catchUpPerSecond > 0 ? OptionalLong.of((long) (1000.0 * lag / catchUpPerSecond)) : OptionalLong.empty());
+                known && lag > 0 && catchUpPerSecond > 0
+                        ? OptionalLong.of((long) (1000.0 * lag / catchUpPerSecond))
+                        : OptionalLong.empty());
     }
 
     private List<LinkedTopic> topics() {

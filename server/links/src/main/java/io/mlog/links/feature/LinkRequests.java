@@ -21,14 +21,16 @@ import java.util.function.Function;
 final class LinkRequests implements LinkService {
     private final Executor executor;
     private final Map<Class<?>, Function<RpcRequest<?>, RpcResponse>> operations = new HashMap<>();
-    private final Map<RpcRequest<?>, CompletableFuture<RpcResponse>> running = new ConcurrentHashMap<>();
+    private final Map<RpcRequest<?>, CompletableFuture<RpcResponse>> running =
+            new ConcurrentHashMap<>();
 
     /** {@code executor} rejects tasks when it is full. */
     LinkRequests(Executor executor) {
         this.executor = executor;
     }
 
-    <R extends RpcResponse, T extends RpcRequest<R>> void on(Class<T> type, Function<T, R> operation) {
+    <R extends RpcResponse, T extends RpcRequest<R>> void on(
+            Class<T> type, Function<T, R> operation) {
         operations.put(type, request -> operation.apply(type.cast(request)));
     }
 
@@ -36,10 +38,19 @@ final class LinkRequests implements LinkService {
     public <R extends RpcResponse> CompletableFuture<R> serve(RpcRequest<R> request) {
         var operation = Objects.requireNonNull(operations.get(request.getClass()), request.type());
         try {
-            CompletableFuture<RpcResponse> response = running.computeIfAbsent(request, _ -> CompletableFuture.supplyAsync(() -> operation.apply(request), executor));
-            return response.whenComplete((_, _) -> running.remove(request, response)).thenApply(request.responseType()::cast);
+            CompletableFuture<RpcResponse> response =
+                    running.computeIfAbsent(
+                            request,
+                            _ ->
+                                    CompletableFuture.supplyAsync(
+                                            () -> operation.apply(request), executor));
+            return response.whenComplete((_, _) -> running.remove(request, response))
+                    .thenApply(request.responseType()::cast);
         } catch (RejectedExecutionException _) {
-            return CompletableFuture.failedFuture(new MlogException(ErrorCode.NOT_READY, "too many requests about links are waiting; retry in a moment"));
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.NOT_READY,
+                            "too many requests about links are waiting; retry in a moment"));
         }
     }
 }

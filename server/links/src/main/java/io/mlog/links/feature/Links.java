@@ -46,14 +46,16 @@ public final class Links implements Feature, LinkService {
         LinksImage links = context.log().image().links();
         if (request instanceof DescribeLinks.Request described && links.byName().isEmpty()) {
             described.name().ifPresent(links::existing);
-            return CompletableFuture.completedFuture(request.responseType().cast(new DescribeLinks.Response(List.of())));
+            return CompletableFuture.completedFuture(
+                    request.responseType().cast(new DescribeLinks.Response(List.of())));
         }
         return started().serve(request);
     }
 
     private synchronized RunningLinks started() {
         if (closed) {
-            throw new MlogException(ErrorCode.NOT_READY, "the broker is stopping; retry in a moment");
+            throw new MlogException(
+                    ErrorCode.NOT_READY, "the broker is stopping; retry in a moment");
         }
         RunningLinks links = running;
         if (links == null) {

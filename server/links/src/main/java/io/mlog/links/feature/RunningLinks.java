@@ -1,9 +1,9 @@
 package io.mlog.links.feature;
 
-import io.mlog.links.LinkTask;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
+import io.mlog.links.LinkTask;
 import io.mlog.links.copy.LinkFetchers;
 import io.mlog.links.copy.LinkProgress;
 import io.mlog.links.cutover.Cutover;
@@ -43,8 +43,8 @@ import io.mlog.rpc.LinkService;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.Services;
-import io.mlog.services.Workers.OnFailure;
 import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,13 @@ final class RunningLinks implements Feature, LinkService {
         sources = new Sources(context);
         fetchers = new LinkFetchers(context, sources);
         progress = new LinkProgress(context, fetchers);
-        requests = new LinkRequests(workers.bounded("mlog-link-request-", REQUEST_THREADS, MAX_WAITING_REQUESTS, OnFailure.LOG));
+        requests =
+                new LinkRequests(
+                        workers.bounded(
+                                "mlog-link-request-",
+                                REQUEST_THREADS,
+                                MAX_WAITING_REQUESTS,
+                                OnFailure.LOG));
         requests.on(DescribeLinks.Request.class, this::describe);
         List<LinkTask> tasks = new ArrayList<>();
 
@@ -90,38 +96,58 @@ final class RunningLinks implements Feature, LinkService {
         groups = new GroupSync(context, services, sources, progress);
         AccessSync access = new AccessSync(context, sources);
         tasks.addAll(List.of(groups, access));
-        requests.on(VerifyLink.Request.class, new Verification(context, services.broker(), sources, groups)::verify);
+        requests.on(
+                VerifyLink.Request.class,
+                new Verification(context, services.broker(), sources, groups)::verify);
 
-        SourceFence fence = new SourceFence(context, sources, new MlogFence(context.log(), sources));
+        SourceFence fence =
+                new SourceFence(context, sources, new MlogFence(context.log(), sources));
         TopicFences fences = new TopicFences(context);
         requests.on(FenceTopics.Request.class, fences::fence);
         requests.on(UnfenceTopics.Request.class, fences::unfence);
         requests.on(ReverseLink.Request.class, new ReverseLinks(context, definitions)::serve);
         cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups, topics);
-        switches = new Switches(context, Map.of(
-                SwitchLink.Kind.CUTOVER, new Cutover(context, sources, progress, fence, groups, cutoverChecks, List.of(topics, access)),
-                SwitchLink.Kind.ROLLBACK, new Rollback(context, sources, progress, fence, groups),
-                SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
+        switches =
+                new Switches(
+                        context,
+                        Map.of(
+                                SwitchLink.Kind.CUTOVER,
+                                        new Cutover(
+                                                context,
+                                                sources,
+                                                progress,
+                                                fence,
+                                                groups,
+                                                cutoverChecks,
+                                                List.of(topics, access)),
+                                SwitchLink.Kind.ROLLBACK,
+                                        new Rollback(context, sources, progress, fence, groups),
+                                SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
         requests.on(SwitchLink.Request.class, switches::serve);
         tasks.add(new SwitchWatch(context.log(), sources, switches));
 
-        rounds = new SyncRounds(
-                () -> context.log().image().links(),
-                () -> !closed && context.quorum().quorumLeadership().leading(),
-                workers.limitedByCallers("mlog-link-sync-", SYNC_THREADS, OnFailure.LOG),
-                tasks);
+        rounds =
+                new SyncRounds(
+                        () -> context.log().image().links(),
+                        () -> !closed && context.quorum().quorumLeadership().leading(),
+                        workers.limitedByCallers("mlog-link-sync-", SYNC_THREADS, OnFailure.LOG),
+                        tasks);
         Executor cleanup = workers.coalescing("mlog-link-cleanup", OnFailure.LOG);
-        context.timer().every(SYNC_MS, () -> {
-            groups.prune();
-            rounds.start();
-            cleanup.execute(sources::closeDeleted);
-        });
+        context.timer()
+                .every(
+                        SYNC_MS,
+                        () -> {
+                            groups.prune();
+                            rounds.start();
+                            cleanup.execute(sources::closeDeleted);
+                        });
     }
 
     @Override
     public <R extends RpcResponse> CompletableFuture<R> serve(RpcRequest<R> request) {
         if (request instanceof DescribeLinkedPartitions.Request led) {
-            return CompletableFuture.completedFuture(request.responseType().cast(fetchers.progress(led.link())));
+            return CompletableFuture.completedFuture(
+                    request.responseType().cast(fetchers.progress(led.link())));
         }
         return requests.serve(request);
     }
@@ -129,13 +155,18 @@ final class RunningLinks implements Feature, LinkService {
     private DescribeLinks.Response describe(DescribeLinks.Request request) {
         MetadataImage image = context.log().image();
         if (request.name().isEmpty()) {
-            return new DescribeLinks.Response(image.links().all().stream().map(link -> new LinkDescription(image, link, progress.of(link)).summary()).toList());
+            return new DescribeLinks.Response(
+                    image.links().all().stream()
+                            .map(link ->
+                                    new LinkDescription(image, link, progress.of(link)).summary())
+                            .toList());
         }
         Link link = image.links().existing(request.name().get());
         var reports = progress.of(link);
         List<String> blockers = new ArrayList<>(cutoverChecks.blockers(link, reports));
         rounds.failure(link.name()).ifPresent(blockers::add);
-        return new DescribeLinks.Response(List.of(new LinkDescription(image, link, reports).details(blockers)));
+        return new DescribeLinks.Response(
+                List.of(new LinkDescription(image, link, reports).details(blockers)));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.mlog.links.feature;
 
-import io.mlog.links.LinkTask;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinksImage;
+import io.mlog.links.LinkTask;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
 import io.mlog.services.FindingReport;
@@ -33,7 +33,11 @@ final class SyncRounds {
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-    SyncRounds(Supplier<LinksImage> links, BooleanSupplier controller, Executor executor, List<LinkTask> tasks) {
+    SyncRounds(
+            Supplier<LinksImage> links,
+            BooleanSupplier controller,
+            Executor executor,
+            List<LinkTask> tasks) {
         this.links = links;
         this.controller = controller;
         this.executor = executor;
@@ -73,9 +77,16 @@ final class SyncRounds {
                 return;
             } catch (Exception e) {
                 Throwable cause = MlogException.causeOf(e);
-                String error = cause instanceof MlogException ? String.valueOf(cause.getMessage()) : cause.toString();
+                String error =
+                        cause instanceof MlogException
+                                ? String.valueOf(cause.getMessage())
+                                : cause.toString();
                 if (errors.add(error) && failures.putIfAbsent(name, error) == null) {
-                    LOG.warn("link {} cannot synchronize: {}", name, error, cause instanceof MlogException ? null : cause);
+                    LOG.warn(
+                            "link {} cannot synchronize: {}",
+                            name,
+                            error,
+                            cause instanceof MlogException ? null : cause);
                 }
             }
         }
@@ -99,10 +110,17 @@ final class SyncRounds {
         // Clients show one finding for each cause and subject, so one finding names all links.
         List<String> sentences = new ArrayList<>();
         for (Link link : links.get().all()) {
-            failure(link.name()).ifPresent(error -> sentences.add("Link %s cannot synchronize with its source: %s.".formatted(link.name(), error)));
+            failure(link.name())
+                    .ifPresent(error ->
+                            sentences.add(
+                                    "Link %s cannot synchronize with its source: %s."
+                                            .formatted(link.name(), error)));
         }
         if (!sentences.isEmpty()) {
-            report.cluster(FindingReport.Level.WARNING, FindingCause.LINK_SYNC_FAILED, String.join(" ", sentences));
+            report.cluster(
+                    FindingReport.Level.WARNING,
+                    FindingCause.LINK_SYNC_FAILED,
+                    String.join(" ", sentences));
         }
     }
 }

@@ -38,7 +38,8 @@ final class FetchedRecords implements AutoCloseable {
     private final boolean committedOnly;
     private final Room room;
     private final CountingRoom counted = new CountingRoom();
-    private final Queue<AbortedTransaction> ahead = new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+    private final Queue<AbortedTransaction> ahead =
+            new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     private final Set<Long> aborting = new HashSet<>();
     private final List<Integer> positions = new ArrayList<>();
     private int batch = -1;
@@ -46,7 +47,12 @@ final class FetchedRecords implements AutoCloseable {
     private long recordBytes;
 
     /** Fetches at least one batch. Blocks. */
-    FetchedRecords(Leaders leaders, TopicPartition partition, long from, IsolationLevel isolation, Room room) {
+    FetchedRecords(
+            Leaders leaders,
+            TopicPartition partition,
+            long from,
+            IsolationLevel isolation,
+            Room room) {
         PartitionData fetched = leaders.fetch(partition, from, isolation, room);
         this.bytes = ((MemoryRecords) FetchResponse.recordsOrFail(fetched)).buffer().slice();
         this.from = from;
@@ -54,14 +60,18 @@ final class FetchedRecords implements AutoCloseable {
         this.room = room;
         ahead.addAll(Objects.requireNonNullElse(fetched.abortedTransactions(), List.of()));
         for (int at = 0; Leaders.hasBatch(bytes, at); at += BatchHeader.sizeBytes(bytes, at)) {
-            if (BatchHeader.sizeBytes(bytes, at) < BatchHeader.SIZE || BatchHeader.magic(bytes, at) != BatchHeader.MAGIC) {
-                throw new MlogException(ErrorCode.INVALID_REQUEST,
-                        "%s has records in an old message format after offset %d of %s".formatted(leaders, from, partition));
+            if (BatchHeader.sizeBytes(bytes, at) < BatchHeader.SIZE
+                    || BatchHeader.magic(bytes, at) != BatchHeader.MAGIC) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "%s has records in an old message format after offset %d of %s"
+                                .formatted(leaders, from, partition));
             }
             positions.add(at);
         }
         if (positions.isEmpty() || endOffset() <= from) {
-            throw new MlogException(ErrorCode.OFFSET_NOT_AVAILABLE,
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
                     "%s has not returned offset %d of %s yet".formatted(leaders, from, partition));
         }
     }
@@ -76,7 +86,10 @@ final class FetchedRecords implements AutoCloseable {
         return positions.stream().map(at -> bytes.slice(at, BatchHeader.sizeBytes(bytes, at)));
     }
 
-    /** The next record, or null if there is none below {@code limit}. The previous record becomes invalid. */
+    /**
+     * The next record, or null if there is none below {@code limit}. The previous record becomes
+     * invalid.
+     */
     @Nullable LogRecord next(long limit) {
         room.giveBack(recordBytes);
         recordBytes = 0;
@@ -96,15 +109,22 @@ final class FetchedRecords implements AutoCloseable {
 
     private void openBatch(int at) {
         // Opening verifies the checksum, so a corrupt header cannot hide a batch.
-        RecordReader opened = RecordReader.open(bytes, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, counted);
+        RecordReader opened =
+                RecordReader.open(bytes, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, counted);
         reader = opened;
-        while (!ahead.isEmpty() && ahead.element().firstOffset() <= BatchHeader.lastOffset(bytes, at)) {
+        while (!ahead.isEmpty()
+                && ahead.element().firstOffset() <= BatchHeader.lastOffset(bytes, at)) {
             aborting.add(ahead.remove().producerId());
         }
         if (isMarker()) {
-            MarkerBatch.read(bytes, at).filter(marker -> !marker.commit()).ifPresent(marker -> aborting.remove(marker.producerId()));
+            MarkerBatch.read(bytes, at)
+                    .filter(marker -> !marker.commit())
+                    .ifPresent(marker -> aborting.remove(marker.producerId()));
         }
-        if (committedOnly && (isMarker() || (BatchHeader.transactional(bytes, at) && aborting.contains(producerId())))) {
+        if (committedOnly
+                && (isMarker()
+                        || (BatchHeader.transactional(bytes, at)
+                                && aborting.contains(producerId())))) {
             close();
         } else {
             opened.skipTo(from);

@@ -44,7 +44,10 @@ import org.apache.kafka.common.errors.InvalidPartitionsException;
 final class KafkaRollback implements Rollback.Steps {
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** Markers are not idempotent, so a request whose response was lost gets this time to take effect. */
+    /**
+     * Markers are not idempotent, so a request whose response was lost gets this time to take
+     * effect.
+     */
     private static final long SETTLE_MS = 2_000;
 
     private final ReturningTopics topics;
@@ -73,11 +76,20 @@ final class KafkaRollback implements Rollback.Steps {
         Map<TopicPartition, Partition> here = topics.localEnds();
         List<TopicPartition> deleted = new ArrayList<>();
         for (MovingTopic topic : topics.all()) {
-            topic.linked().sourceFence().flatMap(recorded -> SourceFence.change(topics.link(), topic.name(), recorded))
-                    .ifPresent(change -> changes.add(new Change("remove the fence of topic " + topic.name(), change.change())));
+            topic.linked()
+                    .sourceFence()
+                    .flatMap(recorded -> SourceFence.change(topics.link(), topic.name(), recorded))
+                    .ifPresent(change ->
+                            changes.add(
+                                    new Change(
+                                            "remove the fence of topic " + topic.name(),
+                                            change.change())));
             if (!there.keySet().containsAll(topic.partitions())) {
-                changes.add(new Change("raise the partition count of topic %s to %d".formatted(topic.name(), topic.partitions().size()),
-                        "none; Kafka cannot remove partitions"));
+                changes.add(
+                        new Change(
+                                "raise the partition count of topic %s to %d"
+                                        .formatted(topic.name(), topic.partitions().size()),
+                                "none; Kafka cannot remove partitions"));
             }
             long offsets = 0;
             for (TopicPartition name : topic.partitions()) {
@@ -87,15 +99,34 @@ final class KafkaRollback implements Rollback.Steps {
                     deleted.add(name);
                 }
             }
-            changes.add(new Change("append the committed records since the cutover to topic %s (%s so far)".formatted(topic.name(), Plural.of(offsets, "offset")),
-                    "none; Kafka cannot remove the end of a log"));
+            changes.add(
+                    new Change(
+                            "append the committed records since the cutover to topic %s (%s so far)"
+                                    .formatted(topic.name(), Plural.of(offsets, "offset")),
+                            "none; Kafka cannot remove the end of a log"));
         }
-        changes.add(new Change("set the offsets of the groups that have read these topics in this cluster", "kafka-consumer-groups.sh --reset-offsets"));
-        warnings.add("stop all clients of these topics first, and start them on the source only when the rollback is complete: an earlier write on the source makes it fail permanently");
-        warnings.add("aborted records, and changes of configs, ACLs, quotas and users, are not returned");
-        mention(warnings, "this cluster has already deleted some new records of %s, which are not returned", deleted);
-        mention(warnings, "the source gives the returned records of %s new LogAppendTime timestamps",
-                topics.where(topic -> "LogAppendTime".equals(topic.image().configs().get(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))).names());
+        changes.add(
+                new Change(
+                        "set the offsets of the groups that have read these topics in this cluster",
+                        "kafka-consumer-groups.sh --reset-offsets"));
+        warnings.add(
+                "stop all clients of these topics first, and start them on the source only when the rollback is complete: an earlier write on the source makes it fail permanently");
+        warnings.add(
+                "aborted records, and changes of configs, ACLs, quotas and users, are not returned");
+        mention(
+                warnings,
+                "this cluster has already deleted some new records of %s, which are not returned",
+                deleted);
+        mention(
+                warnings,
+                "the source gives the returned records of %s new LogAppendTime timestamps",
+                topics.where(topic ->
+                                "LogAppendTime"
+                                        .equals(
+                                                topic.image()
+                                                        .configs()
+                                                        .get(TopicConfigs.MESSAGE_TIMESTAMP_TYPE)))
+                        .names());
     }
 
     private static void mention(List<String> sentences, String sentence, List<?> subjects) {
@@ -106,35 +137,46 @@ final class KafkaRollback implements Rollback.Steps {
 
     @Override
     public void run(SwitchJob job) {
-        progressed = name -> {
-            job.check();
-            job.progressed();
-            job.status("%s is returned up to offset %d".formatted(name, requireNonNull(replays.get(name)).position()));
-        };
+        progressed =
+                name -> {
+                    job.check();
+                    job.progressed();
+                    job.status(
+                            "%s is returned up to offset %d"
+                                    .formatted(name, requireNonNull(replays.get(name)).position()));
+                };
         inDoubt = !MovingTopic.in(LinkState.FENCED, topics.all()).isEmpty();
         job.retry(() -> check(Long.MAX_VALUE));
         topics.fence(job);
         job.await(this::addPartitions);
         job.retry(() -> fence.lift(topics.link(), topics.names()));
         job.await(this::replay);
-        job.note("the source has the committed records of %s at the same offsets".formatted(listed(topics.names())));
+        job.note(
+                "the source has the committed records of %s at the same offsets"
+                        .formatted(listed(topics.names())));
         job.retry(() -> groups.copyBack(topics.link(), topics.names()));
         topics.commit(job, topic -> new LinkStep.FinishRollback(topic.id()));
-        job.note("copied the group offsets: restart the clients with the source's address, because running clients reject its lower leader epochs");
+        job.note(
+                "copied the group offsets: restart the clients with the source's address, because running clients reject its lower leader epochs");
     }
 
     @Override
     public List<String> blockSource(SwitchJob job) {
         job.retry(() -> fence.apply(topics.link(), topics.names()));
-        job.note("fenced the source; records that were already returned stay there, and 'mlog why cluster' reports them as writes after the cutover");
+        job.note(
+                "fenced the source; records that were already returned stay there, and 'mlog why cluster' reports them as writes after the cutover");
         return List.of();
     }
 
-    /** Throws if the rollback is impossible. Compares at most that many fetches of each partition. */
+    /**
+     * Throws if the rollback is impossible. Compares at most that many fetches of each partition.
+     */
     private void check(long maxFetches) {
         List<String> failedOver = topics.where(topic -> topic.linked().failedOver()).names();
         if (!failedOver.isEmpty()) {
-            throw Rollback.impossible("a failover has promoted %s, and Kafka can neither truncate its log nor skip the failover's offsets: copy the new records back with MirrorMaker".formatted(listed(failedOver)));
+            throw Rollback.impossible(
+                    "a failover has promoted %s, and Kafka can neither truncate its log nor skip the failover's offsets: copy the new records back with MirrorMaker"
+                            .formatted(listed(failedOver)));
         }
         Map<TopicPartition, SourceEnds.End> there = topics.sourceEnds();
         requirePermissions(there.keySet());
@@ -147,7 +189,9 @@ final class KafkaRollback implements Rollback.Steps {
                 long localEnd = here.containsKey(name) ? here.get(name).lastStableOffset() : 0;
                 replay.begin(end);
                 // An aborted rollback has left its records on the source.
-                for (long fetches = 0; fetches < maxFetches && replay.position() < Math.min(end, localEnd); fetches++) {
+                for (long fetches = 0;
+                        fetches < maxFetches && replay.position() < Math.min(end, localEnd);
+                        fetches++) {
                     try (WorkMemory memory = topics.memory()) {
                         replay.compare(source, Math.min(end, localEnd), false, memory);
                     }
@@ -166,32 +210,54 @@ final class KafkaRollback implements Rollback.Steps {
             needed.add("CLUSTER_ACTION on the cluster");
         }
         // A fence's ACL hides whether the user may write without it.
-        mention(needed, "WRITE on %s", access.lacking(AclOperation.WRITE, topics.where(topic -> topic.linked().sourceFence()
-                .filter(recorded -> recorded.method() == LinkedTopic.FenceMethod.ACL).isEmpty()).names()));
-        mention(needed, "ALTER on %s", access.lacking(AclOperation.ALTER, topics.where(topic -> !there.containsAll(topic.partitions())).names()));
+        mention(
+                needed,
+                "WRITE on %s",
+                access.lacking(
+                        AclOperation.WRITE,
+                        topics.where(topic ->
+                                        topic.linked()
+                                                .sourceFence()
+                                                .filter(recorded ->
+                                                        recorded.method()
+                                                                == LinkedTopic.FenceMethod.ACL)
+                                                .isEmpty())
+                                .names()));
+        mention(
+                needed,
+                "ALTER on %s",
+                access.lacking(
+                        AclOperation.ALTER,
+                        topics.where(topic -> !there.containsAll(topic.partitions())).names()));
         if (!needed.isEmpty()) {
-            throw Rollback.impossible("the source must first grant the link's user " + String.join(" and ", needed));
+            throw Rollback.impossible(
+                    "the source must first grant the link's user " + String.join(" and ", needed));
         }
     }
 
     private Optional<String> addPartitions() {
         Set<TopicPartition> there = topics.sourceEnds().keySet();
         Map<String, NewPartitions> added = new TreeMap<>();
-        for (MovingTopic topic : topics.where(each -> !there.containsAll(each.partitions())).all()) {
+        for (MovingTopic topic :
+                topics.where(each -> !there.containsAll(each.partitions())).all()) {
             added.put(topic.name(), NewPartitions.increaseTo(topic.partitions().size()));
         }
         if (added.isEmpty()) {
             return Optional.empty();
         }
         try {
-            topics.source().await(topics.source().admin().createPartitions(added).all(), "add partitions");
+            topics.source()
+                    .await(topics.source().admin().createPartitions(added).all(), "add partitions");
         } catch (MlogException failure) {
             // The source's controller has added them already, but its brokers do not list them yet.
-            if (Stream.of(failure.getSuppressed()).noneMatch(InvalidPartitionsException.class::isInstance)) {
+            if (Stream.of(failure.getSuppressed())
+                    .noneMatch(InvalidPartitionsException.class::isInstance)) {
                 throw failure;
             }
         }
-        return Optional.of("waiting for the new partitions of %s on the source".formatted(listed(added.keySet())));
+        return Optional.of(
+                "waiting for the new partitions of %s on the source"
+                        .formatted(listed(added.keySet())));
     }
 
     /** One attempt, which continues every partition at the source's end. */
@@ -208,7 +274,13 @@ final class KafkaRollback implements Rollback.Steps {
             for (MovingTopic topic : topics.all()) {
                 int batchBytes = batchBytes(topic);
                 for (TopicPartition name : topic.partitions()) {
-                    replayOf(topic, name).run(source, requireNonNull(there.get(name)), requireNonNull(here.get(name)).logEndOffset(), batchBytes, memory);
+                    replayOf(topic, name)
+                            .run(
+                                    source,
+                                    requireNonNull(there.get(name)),
+                                    requireNonNull(here.get(name)).logEndOffset(),
+                                    batchBytes,
+                                    memory);
                 }
             }
         } catch (MlogException failure) {
@@ -222,10 +294,13 @@ final class KafkaRollback implements Rollback.Steps {
     private Map<TopicPartition, Long> returnedEnds(Map<TopicPartition, Partition> here) {
         Map<TopicPartition, SourceEnds.End> there = topics.sourceEnds();
         if (!there.keySet().containsAll(here.keySet())) {
-            throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE, "a broker of the source does not list the new partitions yet");
+            throw new MlogException(
+                    ErrorCode.LEADER_NOT_AVAILABLE,
+                    "a broker of the source does not list the new partitions yet");
         }
         Map<TopicPartition, Long> ends = new HashMap<>();
-        here.forEach((name, local) -> ends.put(name, Math.min(logEnd(there, name), local.logEndOffset())));
+        here.forEach((name, local) ->
+                ends.put(name, Math.min(logEnd(there, name), local.logEndOffset())));
         return ends;
     }
 
@@ -241,8 +316,16 @@ final class KafkaRollback implements Rollback.Steps {
     /** Half of the source's limits leaves room for a codec that enlarges the batch. */
     private int batchBytes(MovingTopic topic) {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
-        var configs = requireNonNull(topics.source()
-                .await(topics.source().admin().describeConfigs(List.of(resource)).all(), "read the configs of " + topic.name()).get(resource));
+        var configs =
+                requireNonNull(
+                        topics.source()
+                                .await(
+                                        topics.source()
+                                                .admin()
+                                                .describeConfigs(List.of(resource))
+                                                .all(),
+                                        "read the configs of " + topic.name())
+                                .get(resource));
         return Stream.of(TopicConfigs.MAX_MESSAGE_BYTES, TopicConfigs.SEGMENT_BYTES)
                 .flatMap(name -> Stream.ofNullable(configs.get(name)))
                 .mapToInt(limit -> Integer.parseInt(limit.value()) / 2)
@@ -250,8 +333,14 @@ final class KafkaRollback implements Rollback.Steps {
     }
 
     private PartitionReplay replayOf(MovingTopic topic, TopicPartition name) {
-        return replays.computeIfAbsent(name, _ -> new PartitionReplay(
-                new LocalLeaders(topics.context()), name, topic.linked().cutoverOffset(name.partition()), () -> progressed.accept(name)));
+        return replays.computeIfAbsent(
+                name,
+                _ ->
+                        new PartitionReplay(
+                                new LocalLeaders(topics.context()),
+                                name,
+                                topic.linked().cutoverOffset(name.partition()),
+                                () -> progressed.accept(name)));
     }
 
     private static long logEnd(Map<TopicPartition, SourceEnds.End> ends, TopicPartition name) {

@@ -18,16 +18,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Fences topics on an mlog source through its JSON RPC. {@link TopicFences} serves the requests. */
+/**
+ * Fences topics on an mlog source through its JSON RPC. {@link TopicFences} serves the requests.
+ */
 public record MlogFence(MetadataLog log, Sources sources) implements Fencing {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_FRAME_BYTES = 4 << 20;
 
     @Override
     public void apply(Link link, List<String> topics) {
-        List<String> ids = MovingTopic.named(log.image(), link, topics).stream().map(topic -> topic.id().toString()).toList();
+        List<String> ids =
+                MovingTopic.named(log.image(), link, topics).stream()
+                        .map(topic -> topic.id().toString())
+                        .toList();
         try (AdminClient admin = connect(sources.of(link))) {
-            onSource(() -> admin.links().fence(new FenceTopics.Request(link.sourceClusterId(), log.image().clusterId(), ids)));
+            onSource(() ->
+                    admin.links()
+                            .fence(
+                                    new FenceTopics.Request(
+                                            link.sourceClusterId(), log.image().clusterId(), ids)));
         }
     }
 
@@ -36,18 +45,30 @@ public record MlogFence(MetadataLog log, Sources sources) implements Fencing {
         Source source = sources.of(link);
         source.checkClusterId();
         try (AdminClient admin = connect(source)) {
-            onSource(() -> admin.links().unfence(new UnfenceTopics.Request(topics, Optional.of(log.image().clusterId()), false)));
+            onSource(() ->
+                    admin.links()
+                            .unfence(
+                                    new UnfenceTopics.Request(
+                                            topics, Optional.of(log.image().clusterId()), false)));
         }
     }
 
     /** A client with the link's credentials, which the caller closes. */
     static AdminClient connect(Source source) {
         try {
-            return AdminClient.connect(ClientSettings.ofLinkProperties(source.properties().values()).builder()
-                    .addresses(source.bootstrapNodes().stream().map(node -> new HostPort(node.host(), node.port())).toList())
-                    .requestTimeout(REQUEST_TIMEOUT).maxFrameBytes(MAX_FRAME_BYTES).build());
+            return AdminClient.connect(
+                    ClientSettings.ofLinkProperties(source.properties().values())
+                            .builder()
+                            .addresses(
+                                    source.bootstrapNodes().stream()
+                                            .map(node -> new HostPort(node.host(), node.port()))
+                                            .toList())
+                            .requestTimeout(REQUEST_TIMEOUT)
+                            .maxFrameBytes(MAX_FRAME_BYTES)
+                            .build());
         } catch (IllegalArgumentException e) {
-            throw new MlogException(ErrorCode.INVALID_CONFIG, "cannot connect to the source: " + e.getMessage());
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG, "cannot connect to the source: " + e.getMessage());
         }
     }
 
@@ -56,8 +77,10 @@ public record MlogFence(MetadataLog log, Sources sources) implements Fencing {
         try {
             return call.get();
         } catch (MlogException failure) {
-            boolean temporary = failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE;
-            throw new MlogException(temporary ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
+            boolean temporary =
+                    failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE;
+            throw new MlogException(
+                    temporary ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
                     "a request to the source failed: " + failure.reason());
         }
     }

@@ -20,10 +20,10 @@ import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
 import io.mlog.protocol.ReverseLink;
+import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SwitchLink.Action;
 import io.mlog.protocol.SwitchLink.Change;
 import io.mlog.protocol.SwitchLink.Phase;
-import io.mlog.protocol.SwitchLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,23 +71,48 @@ final class MlogRollback implements Rollback.Steps {
     public void plan(List<Change> changes, List<String> warnings) {
         Map<TopicPartition, SourceEnds.End> ends = topics.sourceEnds();
         ReverseLink.Response reverse = check();
-        String abort = "mlog link rollback %s --abort; the source then remains a read-only copy".formatted(topics.link().name());
-        changes.add(new Change("copy the new records, group offsets, configs, ACLs and quotas through the temporary link " + reverse.name(), abort));
+        String abort =
+                "mlog link rollback %s --abort; the source then remains a read-only copy"
+                        .formatted(topics.link().name());
+        changes.add(
+                new Change(
+                        "copy the new records, group offsets, configs, ACLs and quotas through the temporary link "
+                                + reverse.name(),
+                        abort));
         for (MovingTopic topic : notFollowing(reverse).all()) {
             LinkedTopic linked = topic.linked();
-            long tail = ends.entrySet().stream().filter(end -> end.getKey().topic().equals(topic.name()))
-                    .mapToLong(end -> Math.max(0, end.getValue().logEnd() - Failback.copiedAtMost(linked.cutoverOffset(end.getKey().partition()), linked.failedOver())))
-                    .sum();
+            long tail =
+                    ends.entrySet().stream()
+                            .filter(end -> end.getKey().topic().equals(topic.name()))
+                            .mapToLong(end ->
+                                    Math.max(
+                                            0,
+                                            end.getValue().logEnd()
+                                                    - Failback.copiedAtMost(
+                                                            linked.cutoverOffset(
+                                                                    end.getKey().partition()),
+                                                            linked.failedOver())))
+                            .sum();
             if (tail > 0 || linked.failedOver()) {
-                changes.add(new Change("truncate the records of topic %s that this cluster has not copied (at least %s)".formatted(topic.name(), Plural.of(tail, "offset")),
-                        "produce them again from the files *-cut-*.log, which each replica saves in the partition's directory"));
+                changes.add(
+                        new Change(
+                                "truncate the records of topic %s that this cluster has not copied (at least %s)"
+                                        .formatted(topic.name(), Plural.of(tail, "offset")),
+                                "produce them again from the files *-cut-*.log, which each replica saves in the partition's directory"));
             }
         }
-        changes.add(new Change("make the topics writable", "mlog link cutover " + topics.link().name()));
-        warnings.add("the source also deletes the records that this cluster has deleted, and may copy compacted and tiered topics again from their start");
-        warnings.add("stop the consumers in this cluster before the rollback ends, or they receive some records again on the source");
+        changes.add(
+                new Change(
+                        "make the topics writable", "mlog link cutover " + topics.link().name()));
+        warnings.add(
+                "the source also deletes the records that this cluster has deleted, and may copy compacted and tiered topics again from their start");
+        warnings.add(
+                "stop the consumers in this cluster before the rollback ends, or they receive some records again on the source");
         warnings.add("users are not returned");
-        if (request.reverse().filter(given -> !new SourceProperties(given.properties()).secrets().isEmpty()).isPresent()
+        if (request.reverse()
+                        .filter(given ->
+                                !new SourceProperties(given.properties()).secrets().isEmpty())
+                        .isPresent()
                 && !topics.source().properties().protocol().endsWith("SSL")) {
             warnings.add("the credentials of --reverse-config are sent to the source without TLS");
         }
@@ -104,12 +129,22 @@ final class MlogRollback implements Rollback.Steps {
             job.await(() -> cutOver(job, unfinished.names()));
             unfinished.commit(job, topic -> new LinkStep.FinishRollback(topic.id()));
         }
-        job.note("the source accepts writes to %s: move the clients to it".formatted(listed(topics.names())));
+        job.note(
+                "the source accepts writes to %s: move the clients to it"
+                        .formatted(listed(topics.names())));
         job.retry(() -> send(Optional.empty(), List.of(), true, false));
         job.retry(() -> {
             var found = topics.source().metadata(topics.names()).data().topics();
-            topics.commit(job, topic -> new LinkStep.AdoptTopic(topics.link().name(), topic.id(),
-                    found.find(topic.name()).partitions().stream().mapToInt(each -> each.leaderEpoch()).max().orElse(0)));
+            topics.commit(
+                    job,
+                    topic ->
+                            new LinkStep.AdoptTopic(
+                                    topics.link().name(),
+                                    topic.id(),
+                                    found.find(topic.name()).partitions().stream()
+                                            .mapToInt(each -> each.leaderEpoch())
+                                            .max()
+                                            .orElse(0)));
         });
         job.note("this cluster follows the source again");
     }
@@ -120,10 +155,14 @@ final class MlogRollback implements Rollback.Steps {
         job.retry(() -> {
             ReverseLink.Response reverse = describe();
             if (!reverse.following().isEmpty()) {
-                source.links().runSwitch(cutover(reverse, Action.ABORT, List.of()), _ -> job.check());
+                source.links()
+                        .runSwitch(cutover(reverse, Action.ABORT, List.of()), _ -> job.check());
                 reverse = describe();
             }
-            promoted.addAll(topics.names().stream().filter(Set.copyOf(reverse.promoted())::contains).toList());
+            promoted.addAll(
+                    topics.names().stream()
+                            .filter(Set.copyOf(reverse.promoted())::contains)
+                            .toList());
             if (!reverse.following().isEmpty()) {
                 job.note("the source remains a read-only copy through its link " + reverse.name());
             }
@@ -134,7 +173,10 @@ final class MlogRollback implements Rollback.Steps {
     /** Checks that the source can read the topics from this cluster. */
     private ReverseLink.Response check() {
         ReverseLink.Response reverse = describe();
-        List<ReverseLink.Topic> wanted = notFollowing(reverse).all().stream().map(topic -> adoption(topic, List.of())).toList();
+        List<ReverseLink.Topic> wanted =
+                notFollowing(reverse).all().stream()
+                        .map(topic -> adoption(topic, List.of()))
+                        .toList();
         return send(connection(reverse), wanted, false, true);
     }
 
@@ -151,11 +193,20 @@ final class MlogRollback implements Rollback.Steps {
             for (MovingTopic topic : adopted.all()) {
                 // The source may have added partitions that the link never saw.
                 if (brokers.partitions(topic.name()) > topic.partitions().size()) {
-                    LinkSteps.await(topics.context().topics().createPartitions(topic.name(), brokers.partitions(topic.name()), List.of(), false));
+                    LinkSteps.await(
+                            topics.context()
+                                    .topics()
+                                    .createPartitions(
+                                            topic.name(),
+                                            brokers.partitions(topic.name()),
+                                            List.of(),
+                                            false));
                 }
             }
             SourceTails search = new SourceTails(job, adopted, brokers, ends);
-            adopted.all().forEach(topic -> wanted.add(adoption(topic, search.truncations(topic, tails::add))));
+            adopted.all()
+                    .forEach(topic ->
+                            wanted.add(adoption(topic, search.truncations(topic, tails::add))));
         }
         job.check();
         send(connection(reverse), wanted, false, false);
@@ -167,7 +218,8 @@ final class MlogRollback implements Rollback.Steps {
     private Optional<String> catchUp(SwitchJob job) {
         long fromMs = nowMs();
         Map<String, String> stalled = describe().stalled();
-        Optional<String> obstacle = topics.names().stream().map(stalled::get).filter(Objects::nonNull).findFirst();
+        Optional<String> obstacle =
+                topics.names().stream().map(stalled::get).filter(Objects::nonNull).findFirst();
         if (obstacle.isPresent()) {
             return obstacle.map(reason -> "on the source, " + reason);
         }
@@ -177,9 +229,17 @@ final class MlogRollback implements Rollback.Steps {
             goalSetAtMs = nowMs();
         }
         Map<TopicPartition, SourceEnds.End> ends = topics.sourceEnds();
-        long lag = goal.entrySet().stream()
-                .mapToLong(each -> Math.max(0, each.getValue().highWatermark() - ends.getOrDefault(each.getKey(), new SourceEnds.End(0, 0)).logEnd()))
-                .sum();
+        long lag =
+                goal.entrySet().stream()
+                        .mapToLong(each ->
+                                Math.max(
+                                        0,
+                                        each.getValue().highWatermark()
+                                                - ends.getOrDefault(
+                                                                each.getKey(),
+                                                                new SourceEnds.End(0, 0))
+                                                        .logEnd()))
+                        .sum();
         if (!newRound && lag < lastLag) {
             job.progressed();
         }
@@ -190,7 +250,8 @@ final class MlogRollback implements Rollback.Steps {
                 return Optional.empty();
             }
         }
-        return Optional.of("waiting for the source to catch up: the lag is " + Plural.of(lag, "offset"));
+        return Optional.of(
+                "waiting for the source to catch up: the lag is " + Plural.of(lag, "offset"));
     }
 
     private Optional<String> cutOver(SwitchJob job, List<String> names) {
@@ -198,55 +259,93 @@ final class MlogRollback implements Rollback.Steps {
         if (Set.copyOf(reverse.promoted()).containsAll(names)) {
             return Optional.empty();
         }
-        SwitchLink.Response result = source.links().runSwitch(cutover(reverse, Action.START, names), progress -> {
-            job.check();
-            job.status("on the source: " + progress.status());
-        });
+        SwitchLink.Response result =
+                source.links()
+                        .runSwitch(
+                                cutover(reverse, Action.START, names),
+                                progress -> {
+                                    job.check();
+                                    job.status("on the source: " + progress.status());
+                                });
         if (result.phase() != Phase.DONE) {
             throw Rollback.impossible("on the source, " + result.status());
         }
-        result.notes().stream().filter(note -> !note.startsWith("promoted ")).forEach(note -> job.note("the source reports: " + note));
+        result.notes().stream()
+                .filter(note -> !note.startsWith("promoted "))
+                .forEach(note -> job.note("the source reports: " + note));
         return Optional.empty();
     }
 
     /** This cluster has fenced itself, so the source needs only the permission to read it. */
-    private SwitchLink.Request cutover(ReverseLink.Response reverse, Action action, List<String> names) {
-        return new SwitchLink.Request(reverse.name(), SwitchLink.Kind.CUTOVER, action, names, true, request.timeoutMs());
+    private SwitchLink.Request cutover(
+            ReverseLink.Response reverse, Action action, List<String> names) {
+        return new SwitchLink.Request(
+                reverse.name(), SwitchLink.Kind.CUTOVER, action, names, true, request.timeoutMs());
     }
 
-    /** A topic that is FENCED here is never truncated on the source, which may have its newer records. */
+    /**
+     * A topic that is FENCED here is never truncated on the source, which may have its newer
+     * records.
+     */
     private ReturningTopics notFollowing(ReverseLink.Response reverse) {
         Set<String> following = Set.copyOf(reverse.following());
-        return topics.where(topic -> topic.linked().state() == LinkState.PROMOTED && !following.contains(topic.name()));
+        return topics.where(topic ->
+                topic.linked().state() == LinkState.PROMOTED && !following.contains(topic.name()));
     }
 
     /** A repeated command without options keeps the connection of the existing reverse link. */
     private Optional<ReverseLink.Connection> connection(ReverseLink.Response reverse) {
         if (topics.all().stream().allMatch(topic -> topic.linked().rolledBack())
-                || (request.reverse().isEmpty() && !(reverse.following().isEmpty() && reverse.promoted().isEmpty()))) {
+                || (request.reverse().isEmpty()
+                        && !(reverse.following().isEmpty() && reverse.promoted().isEmpty()))) {
             return Optional.empty();
         }
-        ReverseLink.Connection given = request.reverse().orElse(new ReverseLink.Connection(List.of(), Map.of()));
-        List<String> advertised = topics.context().log().image().brokers().values().stream()
-                .filter(broker -> !broker.fenced())
-                .map(broker -> Objects.requireNonNullElse(broker.clientAddress(), broker.rpcAddress()).toString())
-                .sorted().toList();
-        return Optional.of(given.from().isEmpty() ? new ReverseLink.Connection(advertised, given.properties()) : given);
+        ReverseLink.Connection given =
+                request.reverse().orElse(new ReverseLink.Connection(List.of(), Map.of()));
+        List<String> advertised =
+                topics.context().log().image().brokers().values().stream()
+                        .filter(broker -> !broker.fenced())
+                        .map(broker ->
+                                Objects.requireNonNullElse(
+                                                broker.clientAddress(), broker.rpcAddress())
+                                        .toString())
+                        .sorted()
+                        .toList();
+        return Optional.of(
+                given.from().isEmpty()
+                        ? new ReverseLink.Connection(advertised, given.properties())
+                        : given);
     }
 
-    private static ReverseLink.Topic adoption(MovingTopic topic, List<ReverseLink.Truncation> truncations) {
+    private static ReverseLink.Topic adoption(
+            MovingTopic topic, List<ReverseLink.Truncation> truncations) {
         List<PartitionImage> partitions = topic.image().partitions();
-        return new ReverseLink.Topic(topic.id().toString(), partitions.size(),
-                partitions.stream().mapToInt(PartitionImage::leaderEpoch).max().orElseThrow(), truncations);
+        return new ReverseLink.Topic(
+                topic.id().toString(),
+                partitions.size(),
+                partitions.stream().mapToInt(PartitionImage::leaderEpoch).max().orElseThrow(),
+                truncations);
     }
 
     private ReverseLink.Response describe() {
         return send(Optional.empty(), List.of(), false, true);
     }
 
-    private ReverseLink.Response send(Optional<ReverseLink.Connection> connection, List<ReverseLink.Topic> wanted, boolean delete, boolean dryRun) {
-        return MlogFence.onSource(() -> source.links().reverse(new ReverseLink.Request(
-                topics.link().sourceClusterId(), topics.context().log().image().clusterId(), connection, wanted, delete, dryRun)));
+    private ReverseLink.Response send(
+            Optional<ReverseLink.Connection> connection,
+            List<ReverseLink.Topic> wanted,
+            boolean delete,
+            boolean dryRun) {
+        return MlogFence.onSource(() ->
+                source.links()
+                        .reverse(
+                                new ReverseLink.Request(
+                                        topics.link().sourceClusterId(),
+                                        topics.context().log().image().clusterId(),
+                                        connection,
+                                        wanted,
+                                        delete,
+                                        dryRun)));
     }
 
     private long nowMs() {

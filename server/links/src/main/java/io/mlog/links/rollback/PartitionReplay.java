@@ -36,8 +36,11 @@ final class PartitionReplay {
     private long producerId = BatchHeader.NO_PRODUCER_ID;
     private int sequence;
 
-    /** {@code progressed} runs whenever the position has advanced, and may throw to end the step. */
-    PartitionReplay(Leaders local, TopicPartition partition, long cutoverOffset, Runnable progressed) {
+    /**
+     * {@code progressed} runs whenever the position has advanced, and may throw to end the step.
+     */
+    PartitionReplay(
+            Leaders local, TopicPartition partition, long cutoverOffset, Runnable progressed) {
         this.local = local;
         this.partition = partition;
         this.cutoverOffset = cutoverOffset;
@@ -45,7 +48,10 @@ final class PartitionReplay {
         this.position = cutoverOffset;
     }
 
-    /** One attempt to return the offsets below {@code localEnd}, of which Kafka has reached {@code sourceEnd}. */
+    /**
+     * One attempt to return the offsets below {@code localEnd}, of which Kafka has reached {@code
+     * sourceEnd}.
+     */
     void run(Leaders source, long sourceEnd, long localEnd, int batchBytes, Room room) {
         begin(sourceEnd);
         while (position < localEnd) {
@@ -66,7 +72,8 @@ final class PartitionReplay {
     /** Begins an attempt, at the cutover offset again if Kafka has lost returned records. */
     void begin(long sourceEnd) {
         if (sourceEnd < cutoverOffset) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
                     "%s ends at offset %d on the source, below its cutover offset %d: the source has lost records, so the topic cannot be rolled back"
                             .formatted(partition, sourceEnd, cutoverOffset));
         }
@@ -91,18 +98,29 @@ final class PartitionReplay {
             return;
         }
         long localStart = Math.max(position, local.logStartOffset(partition));
-        try (FetchedRecords there = new FetchedRecords(source, partition, position, READ_UNCOMMITTED, room);
-                FetchedRecords here = localStart < end ? new FetchedRecords(local, partition, localStart, READ_COMMITTED, room) : null) {
-            long limit = Math.min(Math.min(end, there.endOffset()), here == null ? end : here.endOffset());
+        try (FetchedRecords there =
+                        new FetchedRecords(source, partition, position, READ_UNCOMMITTED, room);
+                FetchedRecords here =
+                        localStart < end
+                                ? new FetchedRecords(
+                                        local, partition, localStart, READ_COMMITTED, room)
+                                : null) {
+            long limit =
+                    Math.min(
+                            Math.min(end, there.endOffset()),
+                            here == null ? end : here.endOffset());
             compare(there, () -> here == null ? null : here.next(limit), limit, resumed);
             there.batches()
-                    .filter(batch -> isReplayed(BatchHeader.producerId(batch, 0)) && BatchHeader.lastOffset(batch, 0) < limit)
+                    .filter(batch ->
+                            isReplayed(BatchHeader.producerId(batch, 0))
+                                    && BatchHeader.lastOffset(batch, 0) < limit)
                     .forEach(this::continueAfter);
             advance(limit);
         }
     }
 
-    private void compare(FetchedRecords there, Supplier<@Nullable LogRecord> here, long limit, boolean resumed) {
+    private void compare(
+            FetchedRecords there, Supplier<@Nullable LogRecord> here, long limit, boolean resumed) {
         LogRecord own = here.get();
         LogRecord other = there.next(limit);
         while (own != null || other != null) {
@@ -112,8 +130,15 @@ final class PartitionReplay {
             } else if (other != null) {
                 require(there.isMarker() || isReplayed(there.producerId()), other.offset());
                 if (own != null && own.offset() == other.offset()) {
-                    long timestampMs = there.hasLogAppendTime() ? other.timestampMs() : own.timestampMs();
-                    LogRecord expected = new LogRecord(own.offset(), timestampMs, own.key(), own.value(), own.headers());
+                    long timestampMs =
+                            there.hasLogAppendTime() ? other.timestampMs() : own.timestampMs();
+                    LogRecord expected =
+                            new LogRecord(
+                                    own.offset(),
+                                    timestampMs,
+                                    own.key(),
+                                    own.value(),
+                                    own.headers());
                     require(!there.isMarker() && other.equals(expected), own.offset());
                     own = here.get();
                 }
@@ -134,7 +159,8 @@ final class PartitionReplay {
             fillUpTo(writer, Math.min(localStart, end));
             return;
         }
-        try (FetchedRecords here = new FetchedRecords(local, partition, position, READ_COMMITTED, room)) {
+        try (FetchedRecords here =
+                new FetchedRecords(local, partition, position, READ_COMMITTED, room)) {
             RecordBatchBuilder builder = new RecordBatchBuilder(BatchHeader.SIZE, MAX_BATCH_BYTES);
             LogRecord record = here.next(end);
             while (record != null) {
@@ -143,14 +169,25 @@ final class PartitionReplay {
                 long builderBytes = 3 * Math.max(batchBytes, FetchedRecords.sizeBytes(record));
                 room.take(builderBytes);
                 builder.reset(here.codec());
-                // The offset makes the ID differ from that of any earlier rollback of the partition.
-                builder.producer(isReplayed(producerId) ? producerId : ReplayWriter.FILLER_PRODUCER_ID + 1 + position, (short) 0, sequence);
+                // The offset makes the ID differ from that of any earlier rollback of the
+                // partition.
+                builder.producer(
+                        isReplayed(producerId)
+                                ? producerId
+                                : ReplayWriter.FILLER_PRODUCER_ID + 1 + position,
+                        (short) 0,
+                        sequence);
                 do {
-                    if (!builder.append(Math.max(-1, record.timestampMs()), record.key(), record.value(), record.headers())) {
+                    if (!builder.append(
+                            Math.max(-1, record.timestampMs()),
+                            record.key(),
+                            record.value(),
+                            record.headers())) {
                         throw Room.tooLarge(FetchedRecords.sizeBytes(record), MAX_BATCH_BYTES);
                     }
                     record = here.next(end);
-                } while (record != null && record.offset() == position + builder.count()
+                } while (record != null
+                        && record.offset() == position + builder.count()
                         && builder.sizeBytes() + FetchedRecords.sizeBytes(record) <= batchBytes);
                 ByteBuffer batch = builder.build();
                 writer.produce(position, batch);
@@ -164,7 +201,8 @@ final class PartitionReplay {
 
     private void fillUpTo(ReplayWriter writer, long offset) {
         if (offset - position >= ProducerStates.DISTANT_OFFSETS) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
                     "%s has no records between offsets %d and %d, as after a restore: Kafka cannot skip that many offsets, so the topic cannot be rolled back"
                             .formatted(partition, position, offset));
         }
@@ -177,7 +215,9 @@ final class PartitionReplay {
 
     private void continueAfter(ByteBuffer batch) {
         producerId = BatchHeader.producerId(batch, 0);
-        sequence = (BatchHeader.baseSequence(batch, 0) + BatchHeader.lastOffsetDelta(batch, 0) + 1) & Integer.MAX_VALUE;
+        sequence =
+                (BatchHeader.baseSequence(batch, 0) + BatchHeader.lastOffsetDelta(batch, 0) + 1)
+                        & Integer.MAX_VALUE;
     }
 
     private static boolean isReplayed(long producerId) {
@@ -197,7 +237,8 @@ final class PartitionReplay {
 
     /** The error for an offset that another write has used on the source. */
     MlogException taken(long offset) {
-        return new MlogException(ErrorCode.INVALID_REQUEST,
+        return new MlogException(
+                ErrorCode.INVALID_REQUEST,
                 "another write has taken offset %d of %s on the source since the cutover, so the records of this cluster cannot keep their offsets: select other topics with --topics, or copy this topic back with MirrorMaker"
                         .formatted(offset, partition));
     }

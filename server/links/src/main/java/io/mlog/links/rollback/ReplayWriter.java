@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
@@ -37,21 +37,56 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
     private static final short MAX_VERSION = 9;
 
     void produce(long offset, ByteBuffer batch) {
-        ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        data.topicData().add(new TopicProduceData().setName(partition.topic()).setPartitionData(List.of(
-                new PartitionProduceData().setIndex(partition.partition()).setRecords(MemoryRecords.readableRecords(batch)))));
-        var result = source.send(partition, new ProduceRequest.Builder(MIN_VERSION, MAX_VERSION, data), ProduceResponse.class)
-                .data().responses().iterator().next().partitionResponses().getFirst();
+        ProduceRequestData data =
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+        data.topicData()
+                .add(
+                        new TopicProduceData()
+                                .setName(partition.topic())
+                                .setPartitionData(
+                                        List.of(
+                                                new PartitionProduceData()
+                                                        .setIndex(partition.partition())
+                                                        .setRecords(
+                                                                MemoryRecords.readableRecords(
+                                                                        batch)))));
+        var result =
+                source.send(
+                                partition,
+                                new ProduceRequest.Builder(MIN_VERSION, MAX_VERSION, data),
+                                ProduceResponse.class)
+                        .data()
+                        .responses()
+                        .iterator()
+                        .next()
+                        .partitionResponses()
+                        .getFirst();
         check(offset, Errors.forCode(result.errorCode()));
         requireOffset(offset, result.baseOffset());
     }
 
-    /** Uses up offsets with abort markers, which no consumer receives. Kafka rejects a gap batch. */
+    /**
+     * Uses up offsets with abort markers, which no consumer receives. Kafka rejects a gap batch.
+     */
     void fill(long offset, int count) {
-        var marker = new WritableTxnMarker().setProducerId(FILLER_PRODUCER_ID).setTransactionResult(false).setTopics(List.of(
-                new WritableTxnMarkerTopic().setName(partition.topic()).setPartitionIndexes(List.of(partition.partition()))));
-        var request = new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData().setMarkers(Collections.nCopies(count, marker)));
-        source.send(partition, request, WriteTxnMarkersResponse.class).errorCounts().keySet().forEach(error -> check(offset, error));
+        var marker =
+                new WritableTxnMarker()
+                        .setProducerId(FILLER_PRODUCER_ID)
+                        .setTransactionResult(false)
+                        .setTopics(
+                                List.of(
+                                        new WritableTxnMarkerTopic()
+                                                .setName(partition.topic())
+                                                .setPartitionIndexes(
+                                                        List.of(partition.partition()))));
+        var request =
+                new WriteTxnMarkersRequest.Builder(
+                        new WriteTxnMarkersRequestData()
+                                .setMarkers(Collections.nCopies(count, marker)));
+        source.send(partition, request, WriteTxnMarkersResponse.class)
+                .errorCounts()
+                .keySet()
+                .forEach(error -> check(offset, error));
         // The response has no offsets, and only one result for all markers of a producer ID.
         requireOffset(offset + count, source.highWatermark(partition));
     }
@@ -59,8 +94,10 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
     /** The error is retriable, because the next attempt first compares the logs. */
     private void requireOffset(long expected, long actual) {
         if (actual != expected) {
-            throw new MlogException(ErrorCode.OFFSET_NOT_AVAILABLE,
-                    "%s is at offset %d on the source instead of %d".formatted(partition, actual, expected));
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "%s is at offset %d on the source instead of %d"
+                            .formatted(partition, actual, expected));
         }
     }
 
@@ -68,17 +105,25 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
         if (error == Errors.NONE) {
             return;
         }
-        String remedy = switch (error) {
-            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> "raise the topic's max.message.bytes or segment.bytes on the source";
-            case INVALID_TIMESTAMP -> "raise the topic's limits for timestamps on the source";
-            case TOPIC_AUTHORIZATION_FAILED -> "grant the link's user WRITE on the topic";
-            case CLUSTER_AUTHORIZATION_FAILED -> "grant the link's user CLUSTER_ACTION on the cluster";
-            default -> "check the topic on the source";
-        };
+        String remedy =
+                switch (error) {
+                    case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
+                            "raise the topic's max.message.bytes or segment.bytes on the source";
+                    case INVALID_TIMESTAMP ->
+                            "raise the topic's limits for timestamps on the source";
+                    case TOPIC_AUTHORIZATION_FAILED -> "grant the link's user WRITE on the topic";
+                    case CLUSTER_AUTHORIZATION_FAILED ->
+                            "grant the link's user CLUSTER_ACTION on the cluster";
+                    default -> "check the topic on the source";
+                };
         // A leader may still apply the fence for a moment after its removal.
-        boolean temporary = error.exception() instanceof RetriableException
-                || error == Errors.MESSAGE_TOO_LARGE || error == Errors.TOPIC_AUTHORIZATION_FAILED;
-        throw new MlogException(temporary ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
-                "the source returns %s for offset %d of %s: %s".formatted(error, offset, partition, remedy));
+        boolean temporary =
+                error.exception() instanceof RetriableException
+                        || error == Errors.MESSAGE_TOO_LARGE
+                        || error == Errors.TOPIC_AUTHORIZATION_FAILED;
+        throw new MlogException(
+                temporary ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
+                "the source returns %s for offset %d of %s: %s"
+                        .formatted(error, offset, partition, remedy));
     }
 }

@@ -24,8 +24,16 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The current state of a rollback's topics in both clusters. Methods block, and fail with an MlogException. */
-record ReturningTopics(FeatureContext context, Sources sources, LinkProgress progress, Link link, List<String> names) {
+/**
+ * The current state of a rollback's topics in both clusters. Methods block, and fail with an
+ * MlogException.
+ */
+record ReturningTopics(
+        FeatureContext context,
+        Sources sources,
+        LinkProgress progress,
+        Link link,
+        List<String> names) {
     private static final long MEMORY_WAIT_MS = 10_000;
 
     List<MovingTopic> all() {
@@ -33,7 +41,12 @@ record ReturningTopics(FeatureContext context, Sources sources, LinkProgress pro
     }
 
     ReturningTopics where(Predicate<MovingTopic> wanted) {
-        return new ReturningTopics(context, sources, progress, link, MovingTopic.names(all().stream().filter(wanted).toList()));
+        return new ReturningTopics(
+                context,
+                sources,
+                progress,
+                link,
+                MovingTopic.names(all().stream().filter(wanted).toList()));
     }
 
     Source source() {
@@ -44,11 +57,15 @@ record ReturningTopics(FeatureContext context, Sources sources, LinkProgress pro
         return new WorkMemory(context.memory(), MEMORY_WAIT_MS);
     }
 
-    /** The ends of the source's partitions, which may be more or fewer than the local partitions. */
+    /**
+     * The ends of the source's partitions, which may be more or fewer than the local partitions.
+     */
     Map<TopicPartition, SourceEnds.End> sourceEnds() {
         SourceEnds ends = SourceEnds.read(source(), MovingTopic.images(all()));
         if (!ends.missing().isEmpty()) {
-            throw Rollback.impossible("the source has deleted or recreated %s: select other topics with --topics".formatted(listed(ends.missing())));
+            throw Rollback.impossible(
+                    "the source has deleted or recreated %s: select other topics with --topics"
+                            .formatted(listed(ends.missing())));
         }
         return ends.partitions();
     }
@@ -56,13 +73,16 @@ record ReturningTopics(FeatureContext context, Sources sources, LinkProgress pro
     /** The same once every record is committed and every transaction has ended. */
     Map<TopicPartition, Long> stableSourceEnds() {
         Map<TopicPartition, Long> stable = new HashMap<>();
-        sourceEnds().forEach((name, end) -> {
-            if (end.lastStable() < end.logEnd()) {
-                throw new MlogException(ErrorCode.OFFSET_NOT_AVAILABLE,
-                        "waiting for an open transaction or for replication at offset %d of %s on the source".formatted(end.lastStable(), name));
-            }
-            stable.put(name, end.logEnd());
-        });
+        sourceEnds()
+                .forEach((name, end) -> {
+                    if (end.lastStable() < end.logEnd()) {
+                        throw new MlogException(
+                                ErrorCode.OFFSET_NOT_AVAILABLE,
+                                "waiting for an open transaction or for replication at offset %d of %s on the source"
+                                        .formatted(end.lastStable(), name));
+                    }
+                    stable.put(name, end.logEnd());
+                });
         return stable;
     }
 
@@ -73,7 +93,9 @@ record ReturningTopics(FeatureContext context, Sources sources, LinkProgress pro
         for (TopicPartition name : MovingTopic.partitions(all())) {
             Partition partition = reported.get(name);
             if (partition == null) {
-                throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE, name + " has no active leader in this cluster");
+                throw new MlogException(
+                        ErrorCode.LEADER_NOT_AVAILABLE,
+                        name + " has no active leader in this cluster");
             }
             ends.put(name, partition);
         }
@@ -84,11 +106,16 @@ record ReturningTopics(FeatureContext context, Sources sources, LinkProgress pro
     void fence(SwitchJob job) {
         commit(job, topic -> new LinkStep.BeginRollback(topic.id()));
         job.note("this cluster now rejects writes to " + listed(names));
-        job.await(() -> localEnds().entrySet().stream()
-                .filter(each -> each.getValue().lastStableOffset() < each.getValue().logEndOffset())
-                .findFirst()
-                .map(each -> "waiting for an open transaction or for replication at offset %d of %s in this cluster"
-                        .formatted(each.getValue().lastStableOffset(), each.getKey())));
+        job.await(() ->
+                localEnds().entrySet().stream()
+                        .filter(each ->
+                                each.getValue().lastStableOffset() < each.getValue().logEndOffset())
+                        .findFirst()
+                        .map(each ->
+                                "waiting for an open transaction or for replication at offset %d of %s in this cluster"
+                                        .formatted(
+                                                each.getValue().lastStableOffset(),
+                                                each.getKey())));
     }
 
     /** Applies one step to all topics atomically. */

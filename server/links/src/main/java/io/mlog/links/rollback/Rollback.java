@@ -21,9 +21,9 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
-import io.mlog.protocol.SwitchLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +58,12 @@ public final class Rollback implements Switch {
         default void close() {}
     }
 
-    public Rollback(FeatureContext context, Sources sources, LinkProgress progress, SourceFence fence, GroupSync groups) {
+    public Rollback(
+            FeatureContext context,
+            Sources sources,
+            LinkProgress progress,
+            SourceFence fence,
+            GroupSync groups) {
         this.context = context;
         this.sources = sources;
         this.progress = progress;
@@ -70,8 +75,13 @@ public final class Rollback implements Switch {
     public Response plan(Link link, List<String> selected, Request request) {
         List<String> names = pending(link, selected);
         if (names.isEmpty()) {
-            return Response.plan("nothing to roll back: the writes of %s belong to the source".formatted(listed(selected)),
-                    List.of(), List.of(), List.of(), List.of());
+            return Response.plan(
+                    "nothing to roll back: the writes of %s belong to the source"
+                            .formatted(listed(selected)),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of());
         }
         List<SwitchLink.Change> changes = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -83,8 +93,13 @@ public final class Rollback implements Switch {
         } catch (MlogException failure) {
             blockers.add(failure.reason());
         }
-        return Response.plan("The rollback makes %s read-only in this cluster and writable on the source: %s"
-                .formatted(Plural.of(names.size(), "topic"), listed(names)), names, changes, warnings, blockers);
+        return Response.plan(
+                "The rollback makes %s read-only in this cluster and writable on the source: %s"
+                        .formatted(Plural.of(names.size(), "topic"), listed(names)),
+                names,
+                changes,
+                warnings,
+                blockers);
     }
 
     @Override
@@ -100,7 +115,9 @@ public final class Rollback implements Switch {
             steps.run(job);
         } catch (MlogException failure) {
             if (!unfinished(job).isEmpty()) {
-                job.note("this cluster still rejects writes to %s: repeat the command to continue, or add --abort".formatted(listed(names(unfinished(job)))));
+                job.note(
+                        "this cluster still rejects writes to %s: repeat the command to continue, or add --abort"
+                                .formatted(listed(names(unfinished(job)))));
             }
             throw failure;
         }
@@ -115,11 +132,17 @@ public final class Rollback implements Switch {
             return;
         }
         if (job.request().noFence()) {
-            job.note("the source was not fenced and may accept writes too: keep all producers away from it");
+            job.note(
+                    "the source was not fenced and may accept writes too: keep all producers away from it");
         } else {
             blockSource(job, names(topics));
         }
-        job.retry(() -> LinkSteps.commit(context.log(), topics.stream().map(topic -> new LinkStep.AbortRollback(topic.id())).toList()));
+        job.retry(() ->
+                LinkSteps.commit(
+                        context.log(),
+                        topics.stream()
+                                .map(topic -> new LinkStep.AbortRollback(topic.id()))
+                                .toList()));
         job.note("this cluster accepts writes to %s again".formatted(listed(names(topics))));
     }
 
@@ -128,40 +151,55 @@ public final class Rollback implements Switch {
         try (Steps steps = steps(job.link(), names, job.request())) {
             returned = steps.blockSource(job);
         } catch (MlogException failure) {
-            throw impossible("the source cannot be fenced, so the topics stay read-only here (%s): if the source is lost, add --no-fence".formatted(failure.reason()));
+            throw impossible(
+                    "the source cannot be fenced, so the topics stay read-only here (%s): if the source is lost, add --no-fence"
+                            .formatted(failure.reason()));
         }
         if (!returned.isEmpty()) {
-            throw impossible("the source already accepts writes to %s: repeat the command without --abort".formatted(listed(returned)));
+            throw impossible(
+                    "the source already accepts writes to %s: repeat the command without --abort"
+                            .formatted(listed(returned)));
         }
     }
 
     private Steps steps(Link link, List<String> names, Request request) {
         ReturningTopics topics = new ReturningTopics(context, sources, progress, link, names);
-        return link.sourceIsMlog() ? new MlogRollback(topics, fence, request) : new KafkaRollback(topics, fence, groups);
+        return link.sourceIsMlog()
+                ? new MlogRollback(topics, fence, request)
+                : new KafkaRollback(topics, fence, groups);
     }
 
     /** A rollback to mlog has one more step after FinishRollback: the topic follows again. */
     private List<String> pending(Link link, List<String> names) {
-        return names(MovingTopic.named(context.log().image(), link, names).stream()
-                .filter(topic -> topic.linked().state() != LinkState.FOLLOWING && (link.sourceIsMlog() || !topic.linked().rolledBack()))
-                .toList());
+        return names(
+                MovingTopic.named(context.log().image(), link, names).stream()
+                        .filter(topic ->
+                                topic.linked().state() != LinkState.FOLLOWING
+                                        && (link.sourceIsMlog() || !topic.linked().rolledBack()))
+                        .toList());
     }
 
     private List<MovingTopic> unfinished(SwitchJob job) {
         Set<String> selected = Set.copyOf(job.topics());
-        return MovingTopic.in(LinkState.FENCED, MovingTopic.all(context.log().image(), job.link())).stream()
-                .filter(topic -> selected.contains(topic.name()) && !topic.linked().rolledBack()).toList();
+        return MovingTopic.in(LinkState.FENCED, MovingTopic.all(context.log().image(), job.link()))
+                .stream()
+                .filter(topic -> selected.contains(topic.name()) && !topic.linked().rolledBack())
+                .toList();
     }
 
     private void requirePromotedHere(Link link, List<String> names) {
         MetadataImage image = context.log().image();
         for (MovingTopic topic : MovingTopic.named(image, link, names)) {
             if (topic.linked().state() == LinkState.PROMOTING) {
-                throw impossible("the failover of %s is unfinished: first run 'mlog link failover %s --topics %s'".formatted(topic.name(), link.name(), topic.name()));
+                throw impossible(
+                        "the failover of %s is unfinished: first run 'mlog link failover %s --topics %s'"
+                                .formatted(topic.name(), link.name(), topic.name()));
             }
             Optional<String> next = image.links().fencedBy(topic.id());
             if (next.isPresent()) {
-                throw impossible("%s was cut over to cluster %s: first run the rollback in that cluster".formatted(topic.name(), next.get()));
+                throw impossible(
+                        "%s was cut over to cluster %s: first run the rollback in that cluster"
+                                .formatted(topic.name(), next.get()));
             }
         }
     }
@@ -169,13 +207,17 @@ public final class Rollback implements Switch {
     private List<String> leftBehind(List<String> names) {
         MetadataImage image = context.log().image();
         Set<String> returned = Set.copyOf(names);
-        List<String> staying = image.topicsInOrder().stream()
-                .filter(topic -> image.links().isWritable(topic.id()))
-                .map(TopicImage::name)
-                .filter(name -> !returned.contains(name) && !InternalTopics.contains(name))
-                .toList();
-        return staying.isEmpty() ? List.of()
-                : List.of("these topics are not returned, and cannot share a transaction with a returned topic: " + listed(staying));
+        List<String> staying =
+                image.topicsInOrder().stream()
+                        .filter(topic -> image.links().isWritable(topic.id()))
+                        .map(TopicImage::name)
+                        .filter(name -> !returned.contains(name) && !InternalTopics.contains(name))
+                        .toList();
+        return staying.isEmpty()
+                ? List.of()
+                : List.of(
+                        "these topics are not returned, and cannot share a transaction with a returned topic: "
+                                + listed(staying));
     }
 
     static MlogException impossible(String reason) {

@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 
-/** Finds the records that a fenced mlog source has and this cluster lacks. {@link Failback} decides. */
+/**
+ * Finds the records that a fenced mlog source has and this cluster lacks. {@link Failback} decides.
+ */
 final class SourceTails {
     private final SwitchJob job;
     private final ReturningTopics topics;
@@ -29,7 +31,11 @@ final class SourceTails {
     private final Leaders local;
     private final Leaders source;
 
-    SourceTails(SwitchJob job, ReturningTopics topics, Leaders source, Map<TopicPartition, Long> sourceEnds) {
+    SourceTails(
+            SwitchJob job,
+            ReturningTopics topics,
+            Leaders source,
+            Map<TopicPartition, Long> sourceEnds) {
         this.job = job;
         this.topics = topics;
         this.source = source;
@@ -41,7 +47,11 @@ final class SourceTails {
     /** Blocks, and passes a sentence about each tail to {@code tails}. */
     List<ReverseLink.Truncation> truncations(MovingTopic topic, Consumer<String> tails) {
         LinkedTopic linked = topic.linked();
-        boolean compacted = topic.image().configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "").contains("compact");
+        boolean compacted =
+                topic.image()
+                        .configs()
+                        .getOrDefault(TopicConfigs.CLEANUP_POLICY, "")
+                        .contains("compact");
         List<ReverseLink.Truncation> truncations = new ArrayList<>();
         for (TopicPartition name : topic.partitions()) {
             long end = sourceEnds.getOrDefault(name, 0L);
@@ -51,17 +61,31 @@ final class SourceTails {
             job.check();
             job.status("comparing %s with the source".formatted(name));
             long cutoverOffset = linked.cutoverOffset(name.partition());
-            Failback failback = new Failback(source.logStartOffset(name), end, local.logStartOffset(name), cutoverOffset, linked.failedOver());
-            long divergence = failback.divergence(offset -> {
-                int epoch = epochAt(local, name, offset);
-                // A source that was restored from a backup may have reached the local epochs.
-                return epoch < linked.promotionEpoch() && epoch == epochAt(source, name, offset);
-            });
+            Failback failback =
+                    new Failback(
+                            source.logStartOffset(name),
+                            end,
+                            local.logStartOffset(name),
+                            cutoverOffset,
+                            linked.failedOver());
+            long divergence =
+                    failback.divergence(offset -> {
+                        int epoch = epochAt(local, name, offset);
+                        // A source that was restored from a backup may have reached the local
+                        // epochs.
+                        return epoch < linked.promotionEpoch()
+                                && epoch == epochAt(source, name, offset);
+                    });
             boolean written = requireNonNull(localEnds.get(name)).logEndOffset() > cutoverOffset;
             failback.truncation(divergence, written && compacted)
-                    .ifPresent(each -> truncations.add(new ReverseLink.Truncation(name.partition(), each.offset(), each.saveFrom())));
+                    .ifPresent(each ->
+                            truncations.add(
+                                    new ReverseLink.Truncation(
+                                            name.partition(), each.offset(), each.saveFrom())));
             if (divergence < end) {
-                tails.accept("the source truncates offsets %d to %d of %s, and saves them as *-cut-*.log in the partition's directory".formatted(divergence, end - 1, name));
+                tails.accept(
+                        "the source truncates offsets %d to %d of %s, and saves them as *-cut-*.log in the partition's directory"
+                                .formatted(divergence, end - 1, name));
             }
         }
         return truncations;
@@ -69,8 +93,15 @@ final class SourceTails {
 
     private int epochAt(Leaders leaders, TopicPartition name, long offset) {
         try (WorkMemory memory = topics.memory();
-                FetchedRecords fetched = new FetchedRecords(leaders, name, offset, IsolationLevel.READ_UNCOMMITTED, memory)) {
-            return BatchHeader.leaderEpoch(fetched.batches().filter(batch -> BatchHeader.lastOffset(batch, 0) >= offset).findFirst().orElseThrow(), 0);
+                FetchedRecords fetched =
+                        new FetchedRecords(
+                                leaders, name, offset, IsolationLevel.READ_UNCOMMITTED, memory)) {
+            return BatchHeader.leaderEpoch(
+                    fetched.batches()
+                            .filter(batch -> BatchHeader.lastOffset(batch, 0) >= offset)
+                            .findFirst()
+                            .orElseThrow(),
+                    0);
         }
     }
 }

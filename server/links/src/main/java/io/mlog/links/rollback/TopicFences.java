@@ -28,27 +28,56 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 
-/** Sets and removes the fences of other clusters on this cluster's topics. Runs on the controller, and blocks. */
+/**
+ * Sets and removes the fences of other clusters on this cluster's topics. Runs on the controller,
+ * and blocks.
+ */
 public record TopicFences(FeatureContext context) {
 
     /** Fails with a retriable error until every leader has applied the fence. */
     public FenceTopics.Response fence(FenceTopics.Request request) {
         requireCluster(context.log().image(), request.clusterId());
-        LinkSteps.commit(context.log(), request.topicIds().stream()
-                .map(id -> new LinkStep.FenceFor(topic(context.log().image(), id).id(), request.forCluster())).toList());
+        LinkSteps.commit(
+                context.log(),
+                request.topicIds().stream()
+                        .map(id ->
+                                new LinkStep.FenceFor(
+                                        topic(context.log().image(), id).id(),
+                                        request.forCluster()))
+                        .toList());
         MetadataImage image = context.log().image();
         Map<Integer, OffsetForLeaderTopicCollection> byLeader = new HashMap<>();
         for (String id : Set.copyOf(request.topicIds())) {
             TopicImage topic = topic(image, id);
-            topic.partitions().stream().collect(Collectors.groupingBy(PartitionImage::leader)).forEach((leader, partitions) ->
-                    byLeader.computeIfAbsent(leader, _ -> new OffsetForLeaderTopicCollection()).add(new OffsetForLeaderTopic()
-                            .setTopic(topic.name())
-                            .setPartitions(partitions.stream().map(each -> new OffsetForLeaderPartition()
-                                    .setPartition(each.partition()).setCurrentLeaderEpoch(each.leaderEpoch()).setLeaderEpoch(each.leaderEpoch())).toList())));
+            topic.partitions().stream()
+                    .collect(Collectors.groupingBy(PartitionImage::leader))
+                    .forEach((leader, partitions) ->
+                            byLeader.computeIfAbsent(
+                                            leader, _ -> new OffsetForLeaderTopicCollection())
+                                    .add(
+                                            new OffsetForLeaderTopic()
+                                                    .setTopic(topic.name())
+                                                    .setPartitions(
+                                                            partitions.stream()
+                                                                    .map(each ->
+                                                                            new OffsetForLeaderPartition()
+                                                                                    .setPartition(
+                                                                                            each
+                                                                                                    .partition())
+                                                                                    .setCurrentLeaderEpoch(
+                                                                                            each
+                                                                                                    .leaderEpoch())
+                                                                                    .setLeaderEpoch(
+                                                                                            each
+                                                                                                    .leaderEpoch()))
+                                                                    .toList())));
         }
         byLeader.forEach((leader, topics) -> {
             if (!hasCurrentEpochs(leader, topics)) {
-                throw new MlogException(ErrorCode.NOT_READY, "a leader of topic '%s' has not applied the fence yet".formatted(topics.iterator().next().topic()));
+                throw new MlogException(
+                        ErrorCode.NOT_READY,
+                        "a leader of topic '%s' has not applied the fence yet"
+                                .formatted(topics.iterator().next().topic()));
             }
         });
         return new FenceTopics.Response();
@@ -58,15 +87,27 @@ public record TopicFences(FeatureContext context) {
     private boolean hasCurrentEpochs(int leader, OffsetForLeaderTopicCollection topics) {
         try {
             if (leader == context.self().brokerId()) {
-                topics.forEach(topic -> topic.partitions().forEach(each -> context.records()
-                        .endOfEpoch(new TopicPartition(topic.topic(), each.partition()), each.currentLeaderEpoch(), each.leaderEpoch())));
+                topics.forEach(topic ->
+                        topic.partitions()
+                                .forEach(each ->
+                                        context.records()
+                                                .endOfEpoch(
+                                                        new TopicPartition(
+                                                                topic.topic(), each.partition()),
+                                                        each.currentLeaderEpoch(),
+                                                        each.leaderEpoch())));
                 return true;
             }
             OffsetForLeaderTopic first = topics.iterator().next();
             return new LocalLeaders(context)
-                    .send(new TopicPartition(first.topic(), first.partitions().getFirst().partition()),
-                            OffsetsForLeaderEpochRequest.Builder.forConsumer(topics), OffsetsForLeaderEpochResponse.class)
-                    .errorCounts().keySet().equals(Set.of(Errors.NONE));
+                    .send(
+                            new TopicPartition(
+                                    first.topic(), first.partitions().getFirst().partition()),
+                            OffsetsForLeaderEpochRequest.Builder.forConsumer(topics),
+                            OffsetsForLeaderEpochResponse.class)
+                    .errorCounts()
+                    .keySet()
+                    .equals(Set.of(Errors.NONE));
         } catch (MlogException notLeading) {
             return false;
         }
@@ -79,8 +120,11 @@ public record TopicFences(FeatureContext context) {
         List<LinkStep> steps = new ArrayList<>();
         Set<String> names = Set.copyOf(request.topics());
         for (TopicImage topic : image.topicsInOrder()) {
-            image.links().fencedBy(topic.id())
-                    .filter(owner -> (names.isEmpty() || names.contains(topic.name())) && request.forCluster().orElse(owner).equals(owner))
+            image.links()
+                    .fencedBy(topic.id())
+                    .filter(owner ->
+                            (names.isEmpty() || names.contains(topic.name()))
+                                    && request.forCluster().orElse(owner).equals(owner))
                     .ifPresent(owner -> {
                         fences.put(topic.name(), owner);
                         steps.add(new LinkStep.UnfenceFor(topic.id(), owner));
@@ -94,8 +138,10 @@ public record TopicFences(FeatureContext context) {
 
     static void requireCluster(MetadataImage image, String clusterId) {
         if (!clusterId.equals(image.clusterId())) {
-            throw new MlogException(ErrorCode.INCONSISTENT_CLUSTER_ID,
-                    "the request is for cluster %.100s, but has reached cluster %s: check the link's address".formatted(clusterId, image.clusterId()));
+            throw new MlogException(
+                    ErrorCode.INCONSISTENT_CLUSTER_ID,
+                    "the request is for cluster %.100s, but has reached cluster %s: check the link's address"
+                            .formatted(clusterId, image.clusterId()));
         }
     }
 
@@ -106,6 +152,8 @@ public record TopicFences(FeatureContext context) {
         } catch (IllegalArgumentException malformed) {
             found = Optional.empty();
         }
-        return found.orElseThrow(() -> new MlogException(ErrorCode.INVALID_REQUEST, "no topic has the ID %.100s".formatted(id)));
+        return found.orElseThrow(() ->
+                new MlogException(
+                        ErrorCode.INVALID_REQUEST, "no topic has the ID %.100s".formatted(id)));
     }
 }

@@ -1,4 +1,6 @@
-/** Returns promoted topics to their source, and serves the requests that an mlog source receives. */
+/**
+ * Returns promoted topics to their source, and serves the requests that an mlog source receives.
+ */
 @NullMarked
 package io.mlog.links.rollback;
 

@@ -17,9 +17,13 @@ public record KeyRotation(FeatureContext context, Sources sources) implements Li
     @Override
     public void run(Link link) {
         if (sources.keys().usesEarlierKey(link.secrets().encrypted())) {
-            Link.Secrets secrets = new Link.Secrets(sources.keys().encrypt(sources.propertiesOf(link).secrets()));
-            LinkSteps.commit(context.log(), List.of(new LinkStep.Alter(link, link.withSecrets(secrets))));
-            LOG.info("the credentials of link {} are now encrypted with the first cluster key", link.name());
+            Link.Secrets secrets =
+                    new Link.Secrets(sources.keys().encrypt(sources.propertiesOf(link).secrets()));
+            LinkSteps.commit(
+                    context.log(), List.of(new LinkStep.Alter(link, link.withSecrets(secrets))));
+            LOG.info(
+                    "the credentials of link {} are now encrypted with the first cluster key",
+                    link.name());
         }
     }
 

@@ -30,11 +30,17 @@ public record LinkDeletion(FeatureContext context) {
             if (topic.state() == LinkState.FOLLOWING) {
                 following.add(topicName);
             }
-            Stream.concat(Stream.of(fate(topic)), topic.sourceFence().map(LinkDeletion::remainder).stream())
-                    .forEach(it -> consequences.computeIfAbsent(it, _ -> new ArrayList<>()).add(topicName));
+            Stream.concat(
+                            Stream.of(fate(topic)),
+                            topic.sourceFence().map(LinkDeletion::remainder).stream())
+                    .forEach(it ->
+                            consequences
+                                    .computeIfAbsent(it, _ -> new ArrayList<>())
+                                    .add(topicName));
         }
         if (!following.isEmpty() && !request.deleteTopics()) {
-            throw new MlogException(ErrorCode.POLICY_VIOLATION,
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
                     "link %1$s still copies %2$s: to keep these topics, first run 'mlog link cutover %1$s' or 'mlog link failover %1$s'; to delete them in this cluster, add --delete-topics"
                             .formatted(name, Listing.names(following)));
         }
@@ -45,25 +51,32 @@ public record LinkDeletion(FeatureContext context) {
             LinkSteps.commit(context.log(), steps);
         }
         List<String> changes = new ArrayList<>();
-        changes.add("delete link %s, and keep the ACLs and quotas that it has copied".formatted(name));
-        consequences.forEach((sentence, topics) -> changes.add(sentence + ": " + Listing.names(topics)));
+        changes.add(
+                "delete link %s, and keep the ACLs and quotas that it has copied".formatted(name));
+        consequences.forEach(
+                (sentence, topics) -> changes.add(sentence + ": " + Listing.names(topics)));
         return new DeleteLink.Response(Listing.sentences(changes));
     }
 
     private static String fate(LinkedTopic topic) {
         return switch (topic.state()) {
-            case FOLLOWING -> topic.stopped().isEmpty()
-                    ? "permanently delete these topics in this cluster, even if the source no longer has them"
-                    : "permanently delete these stopped topics, which may have the only copy of some records";
-            case PROMOTING, PROMOTED -> "keep these topics, but give up their rollback and stop copying their group offsets";
-            case FENCED -> "make these rolled-back topics writable in this cluster, although the source is in use";
+            case FOLLOWING ->
+                    topic.stopped().isEmpty()
+                            ? "permanently delete these topics in this cluster, even if the source no longer has them"
+                            : "permanently delete these stopped topics, which may have the only copy of some records";
+            case PROMOTING, PROMOTED ->
+                    "keep these topics, but give up their rollback and stop copying their group offsets";
+            case FENCED ->
+                    "make these rolled-back topics writable in this cluster, although the source is in use";
         };
     }
 
     private static String remainder(LinkedTopic.Fence fence) {
         return switch (fence.method()) {
             case ACL -> "leave the ACL that denies WRITE to User:* on the source's topics";
-            case MESSAGE_SIZE -> "leave max.message.bytes=78 (previously %s) on the source's topics".formatted(fence.previous().orElse("not set"));
+            case MESSAGE_SIZE ->
+                    "leave max.message.bytes=78 (previously %s) on the source's topics"
+                            .formatted(fence.previous().orElse("not set"));
             case MLOG -> "leave the source's topics fenced";
         };
     }

@@ -27,6 +27,9 @@ final class Listing {
     private static List<String> first(List<String> all, int limit) {
         return all.size() <= limit
                 ? all
-                : Stream.concat(all.stream().limit(limit), Stream.of("and %d more".formatted(all.size() - limit))).toList();
+                : Stream.concat(
+                                all.stream().limit(limit),
+                                Stream.of("and %d more".formatted(all.size() - limit)))
+                        .toList();
     }
 }

@@ -30,7 +30,8 @@ record ReportDraft(List<String> summary, List<String> problems, List<String> war
 
     void requireNoProblem(String consequence) {
         if (!problems.isEmpty()) {
-            throw new MlogException(ErrorCode.POLICY_VIOLATION,
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
                     consequence + ": " + String.join("; ", Listing.sentences(problems)));
         }
     }

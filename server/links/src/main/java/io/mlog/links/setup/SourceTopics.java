@@ -34,18 +34,29 @@ final class SourceTopics {
         Map<String, SourceTopic> topics = new TreeMap<>();
         for (var topic : metadata.data().topics()) {
             if (!topic.partitions().isEmpty() && !SourceTopic.isInternal(topic.name())) {
-                topics.put(topic.name(), new SourceTopic(topic.name(),
-                        new TopicId(topic.topicId().getMostSignificantBits(), topic.topicId().getLeastSignificantBits()),
-                        topic.partitions().size(),
-                        topic.partitions().stream().mapToInt(it -> it.leaderEpoch()).max().orElse(0)));
+                topics.put(
+                        topic.name(),
+                        new SourceTopic(
+                                topic.name(),
+                                new TopicId(
+                                        topic.topicId().getMostSignificantBits(),
+                                        topic.topicId().getLeastSignificantBits()),
+                                topic.partitions().size(),
+                                topic.partitions().stream()
+                                        .mapToInt(it -> it.leaderEpoch())
+                                        .max()
+                                        .orElse(0)));
             }
         }
         return topics;
     }
 
     /** Passes each topic to one of the consumers, unless the topic was deleted in the meantime. */
-    static void readConfigs(Source source, Collection<SourceTopic> topics,
-            BiConsumer<SourceTopic, SourceConfigs> read, BiConsumer<SourceTopic, String> failed) {
+    static void readConfigs(
+            Source source,
+            Collection<SourceTopic> topics,
+            BiConsumer<SourceTopic, SourceConfigs> read,
+            BiConsumer<SourceTopic, String> failed) {
         Iterator<SourceTopic> rest = topics.iterator();
         while (rest.hasNext()) {
             Map<String, SourceTopic> batch = new HashMap<>();
@@ -53,20 +64,26 @@ final class SourceTopics {
             while (rest.hasNext() && batch.size() < TOPICS_PER_REQUEST) {
                 SourceTopic topic = rest.next();
                 batch.put(topic.name(), topic);
-                request.resources().add(new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic.name())
-                        .setConfigurationKeys(null));
+                request.resources()
+                        .add(
+                                new DescribeConfigsResource()
+                                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                                        .setResourceName(topic.name())
+                                        .setConfigurationKeys(null));
             }
             DescribeConfigsResponse response =
-                    source.send(source.anyNode(), new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class);
+                    source.send(
+                            source.anyNode(),
+                            new DescribeConfigsRequest.Builder(request),
+                            DescribeConfigsResponse.class);
             for (var result : response.data().results()) {
                 SourceTopic topic = batch.get(result.resourceName());
                 Errors error = Errors.forCode(result.errorCode());
                 if (topic != null && error == Errors.NONE) {
                     read.accept(topic, configsOf(result));
                 } else if (topic != null && error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
-                    failed.accept(topic,
+                    failed.accept(
+                            topic,
                             "the source returns %s for the configs of topic '%s': the link's user needs DESCRIBE_CONFIGS on the topic"
                                     .formatted(error, topic.name()));
                 }
@@ -74,7 +91,8 @@ final class SourceTopics {
         }
     }
 
-    private static SourceConfigs configsOf(DescribeConfigsResponseData.DescribeConfigsResult result) {
+    private static SourceConfigs configsOf(
+            DescribeConfigsResponseData.DescribeConfigsResult result) {
         Map<String, String> effective = new HashMap<>();
         Set<String> own = new HashSet<>();
         for (var config : result.configs()) {

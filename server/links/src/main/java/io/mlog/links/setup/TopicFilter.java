@@ -33,7 +33,8 @@ public final class TopicFilter implements Predicate<String> {
         try {
             return new BoundedPattern(text, MAX_CHARS, MAX_INSTRUCTIONS);
         } catch (IllegalArgumentException e) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
                     "'%.200s' is not a valid regular expression (%s): write a pattern such as 'orders.*'"
                             .formatted(text, e.getMessage()));
         }

@@ -88,8 +88,13 @@ public final class TopicSync implements LinkTask {
             problems(link.name()).entrySet().stream()
                     .filter(it -> report.covers(it.getKey()))
                     .limit(MAX_REJECTIONS)
-                    .forEach(it -> report.topic(FindingReport.Level.WARNING, FindingCause.LINK_TOPIC_NOT_COPIED,
-                            it.getKey(), 0, "link %s: %s".formatted(link.name(), it.getValue())));
+                    .forEach(it ->
+                            report.topic(
+                                    FindingReport.Level.WARNING,
+                                    FindingCause.LINK_TOPIC_NOT_COPIED,
+                                    it.getKey(),
+                                    0,
+                                    "link %s: %s".formatted(link.name(), it.getValue())));
         }
     }
 
@@ -114,7 +119,8 @@ public final class TopicSync implements LinkTask {
 
     static boolean tiersNewTopics(FeatureContext context) {
         SettingValues settings = context.config().settings();
-        return settings.find(RemoteSettings.STORE).isPresent() && settings.of(TieringDefaults.REMOTE_STORAGE_DEFAULT);
+        return settings.find(RemoteSettings.STORE).isPresent()
+                && settings.of(TieringDefaults.REMOTE_STORAGE_DEFAULT);
     }
 
     private record Change(SourceTopic topic, List<LinkStep> steps) {}
@@ -136,23 +142,33 @@ public final class TopicSync implements LinkTask {
         Map<String, String> sync() {
             Source source = sources.of(link);
             Map<String, SourceTopic> topics = SourceTopics.of(source.allMetadata());
-            SourceTopics.readConfigs(source, Stream.concat(following(topics).stream(), added(topics).stream()).toList(),
+            SourceTopics.readConfigs(
+                    source,
+                    Stream.concat(following(topics).stream(), added(topics).stream()).toList(),
                     this::plan,
                     (topic, why) -> {
                         found.put(topic.name(), why);
-                        image.topic(topic.id()).ifPresent(local -> changes.add(new Change(topic, topic.growth(local))));
+                        image.topic(topic.id())
+                                .ifPresent(local ->
+                                        changes.add(new Change(topic, topic.growth(local))));
                     });
             changes.removeIf(change -> change.steps.isEmpty());
             if (!changes.isEmpty()) {
                 // Configs are read by name, and those of another topic could delete records.
-                Set<TopicId> current = SourceTopics.of(source.allMetadata()).values().stream()
-                        .map(SourceTopic::id).collect(Collectors.toSet());
+                Set<TopicId> current =
+                        SourceTopics.of(source.allMetadata()).values().stream()
+                                .map(SourceTopic::id)
+                                .collect(Collectors.toSet());
                 changes.removeIf(change -> !current.contains(change.topic.id()));
                 if (sourceIsMlog && !link.sourceIsMlog()) {
-                    LinkSteps.commit(context.log(), List.of(new LinkStep.Alter(link, link.withMlogSource())));
+                    LinkSteps.commit(
+                            context.log(),
+                            List.of(new LinkStep.Alter(link, link.withMlogSource())));
                 }
             }
-            for (int i = 0; i < changes.size() && rejections < MAX_REJECTIONS; i += TOPICS_PER_COMMAND) {
+            for (int i = 0;
+                    i < changes.size() && rejections < MAX_REJECTIONS;
+                    i += TOPICS_PER_COMMAND) {
                 commit(changes.subList(i, Math.min(changes.size(), i + TOPICS_PER_COMMAND)));
             }
             return Collections.unmodifiableMap(found);
@@ -167,7 +183,8 @@ public final class TopicSync implements LinkTask {
                 String name = image.topic(linked.id()).orElseThrow().name();
                 SourceTopic topic = topics.get(name);
                 if (topic == null) {
-                    found.put(name,
+                    found.put(
+                            name,
                             "the source has deleted topic '%1$s', or hides it from the link's user. This cluster keeps its records: delete the topic, or make it writable with 'mlog link failover %2$s --topics %1$s'"
                                     .formatted(name, link.name()));
                 } else if (topic.id().equals(linked.id())) {
@@ -183,7 +200,8 @@ public final class TopicSync implements LinkTask {
             for (SourceTopic topic : topics.values()) {
                 if (!topic.isKnownTo(link.name(), image) && filter.test(topic.name())) {
                     conflict(context, link.name(), topic)
-                            .ifPresentOrElse(why -> found.put(topic.name(), why), () -> added.add(topic));
+                            .ifPresentOrElse(
+                                    why -> found.put(topic.name(), why), () -> added.add(topic));
                 }
             }
             return added;
@@ -192,8 +210,10 @@ public final class TopicSync implements LinkTask {
         private void plan(SourceTopic topic, SourceConfigs configs) {
             sourceIsMlog |= configs.isOfMlog();
             LinkedTopic linked = image.links().topics().get(topic.id());
-            TopicImage local = image.topic(topic.id())
-                    .orElseGet(() -> new TopicImage(topic.name(), topic.id(), List.of(), Map.of()));
+            TopicImage local =
+                    image.topic(topic.id())
+                            .orElseGet(() ->
+                                    new TopicImage(topic.name(), topic.id(), List.of(), Map.of()));
             Map<String, String> effective = new HashMap<>();
             for (ConfigEntry entry : broker.topicConfigs(local)) {
                 effective.put(entry.name(), Objects.requireNonNullElse(entry.value(), ""));
@@ -206,7 +226,8 @@ public final class TopicSync implements LinkTask {
             List<LinkStep> steps = new ArrayList<>();
             if (linked != null) {
                 steps.addAll(topic.growth(local));
-                // A stopped partition may have the only copy of records, which a new policy could compact.
+                // A stopped partition may have the only copy of records, which a new policy could
+                // compact.
                 if (!values.isEmpty() && linked.stopped().isEmpty()) {
                     steps.add(new LinkStep.SetConfigs(topic.id(), values));
                 }
@@ -217,7 +238,14 @@ public final class TopicSync implements LinkTask {
                 } else if (tiersNewTopics(context)) {
                     values.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
                 }
-                steps.add(new LinkStep.AddTopic(link.name(), topic.name(), topic.id(), topic.partitions(), values, topic.leaderEpoch()));
+                steps.add(
+                        new LinkStep.AddTopic(
+                                link.name(),
+                                topic.name(),
+                                topic.id(),
+                                topic.partitions(),
+                                values,
+                                topic.leaderEpoch()));
             }
             changes.add(new Change(topic, steps));
         }
@@ -228,7 +256,8 @@ public final class TopicSync implements LinkTask {
                 return;
             }
             try {
-                LinkSteps.commit(context.log(), batch.stream().flatMap(it -> it.steps.stream()).toList());
+                LinkSteps.commit(
+                        context.log(), batch.stream().flatMap(it -> it.steps.stream()).toList());
             } catch (MlogException e) {
                 if (e.code().retriable()) {
                     throw e;
@@ -237,16 +266,23 @@ public final class TopicSync implements LinkTask {
                 } else {
                     rejections++;
                     String name = batch.getFirst().topic.name();
-                    found.put(name, "topic '%s' cannot follow the source: %s".formatted(name, e.reason()));
+                    found.put(
+                            name,
+                            "topic '%s' cannot follow the source: %s".formatted(name, e.reason()));
                 }
             }
         }
 
         /** Whether the link was deleted, or selects other topics than when the run began. */
         private boolean isOutdated() {
-            return context.log().image().links().link(link.name())
-                    .filter(now -> now.sourceClusterId().equals(link.sourceClusterId())
-                            && now.include().equals(link.include()) && now.exclude().equals(link.exclude()))
+            return context.log()
+                    .image()
+                    .links()
+                    .link(link.name())
+                    .filter(now ->
+                            now.sourceClusterId().equals(link.sourceClusterId())
+                                    && now.include().equals(link.include())
+                                    && now.exclude().equals(link.exclude()))
                     .isEmpty();
         }
     }

@@ -82,7 +82,11 @@ public final class LinkKeys {
             byte[] key = hasClusterKey() ? clusterKeys.getFirst() : ensureFileKey();
             byte[] body = cipher(Cipher.ENCRYPT_MODE, key, header).doFinal(plaintext.toByteArray());
             return Base64.getEncoder()
-                    .encodeToString(ByteBuffer.allocate(HEADER_BYTES + body.length).put(header).put(body).array());
+                    .encodeToString(
+                            ByteBuffer.allocate(HEADER_BYTES + body.length)
+                                    .put(header)
+                                    .put(body)
+                                    .array());
         } catch (IOException e) {
             throw fileFailure(e);
         } catch (GeneralSecurityException e) {
@@ -103,7 +107,9 @@ public final class LinkKeys {
 
     /** Whether the value should be encrypted again, so that its key can be retired. */
     public boolean usesEarlierKey(String encrypted) {
-        return !encrypted.isEmpty() && hasClusterKey() && decrypt(encrypted, clusterKeys.getFirst()).isEmpty();
+        return !encrypted.isEmpty()
+                && hasClusterKey()
+                && decrypt(encrypted, clusterKeys.getFirst()).isEmpty();
     }
 
     private static Optional<Map<String, String>> decrypt(String encrypted, byte[] key) {
@@ -113,8 +119,10 @@ public final class LinkKeys {
         }
         Properties properties = new Properties();
         try {
-            properties.load(new ByteArrayInputStream(
-                    cipher(Cipher.DECRYPT_MODE, key, bytes).doFinal(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES)));
+            properties.load(
+                    new ByteArrayInputStream(
+                            cipher(Cipher.DECRYPT_MODE, key, bytes)
+                                    .doFinal(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES)));
         } catch (GeneralSecurityException | IOException otherKey) {
             return Optional.empty();
         }
@@ -123,13 +131,16 @@ public final class LinkKeys {
         return Optional.of(secrets);
     }
 
-    private static Cipher cipher(int mode, byte[] key, byte[] header) throws GeneralSecurityException {
+    private static Cipher cipher(int mode, byte[] key, byte[] header)
+            throws GeneralSecurityException {
         Mac derivation = Mac.getInstance("HmacSHA256");
         derivation.init(new SecretKeySpec(key, "HmacSHA256"));
         derivation.update("mlog link secrets".getBytes(UTF_8));
         derivation.update(header, 0, HEADER_BYTES);
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(derivation.doFinal(), "AES"),
+        cipher.init(
+                mode,
+                new SecretKeySpec(derivation.doFinal(), "AES"),
                 new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[NONCE_BYTES]));
         return cipher;
     }
@@ -137,10 +148,13 @@ public final class LinkKeys {
     /** A file that a crash has left incomplete has encrypted nothing, and counts as missing. */
     private synchronized Optional<byte[]> fileKey() {
         try {
-            ByteBuffer content = files.exists(file) ? files.readFirst(file, KEY_BYTES) : ByteBuffer.allocate(0);
+            ByteBuffer content =
+                    files.exists(file) ? files.readFirst(file, KEY_BYTES) : ByteBuffer.allocate(0);
             byte[] key = new byte[content.remaining()];
             content.get(key);
-            return key.length < KEY_BYTES || Arrays.equals(key, new byte[KEY_BYTES]) ? Optional.empty() : Optional.of(key);
+            return key.length < KEY_BYTES || Arrays.equals(key, new byte[KEY_BYTES])
+                    ? Optional.empty()
+                    : Optional.of(key);
         } catch (IOException e) {
             throw fileFailure(e);
         }
@@ -153,7 +167,10 @@ public final class LinkKeys {
         files.createDirectoriesDurably(directory);
         try (PrivateFiles permissions = new PrivateFiles(directory)) {
             permissions.restrict();
-            try (StoreFile opened = files.open(file, files.exists(file) ? FileStore.Open.WRITE : FileStore.Open.CREATE)) {
+            try (StoreFile opened =
+                    files.open(
+                            file,
+                            files.exists(file) ? FileStore.Open.WRITE : FileStore.Open.CREATE)) {
                 if (present.isEmpty()) {
                     opened.write(ByteBuffer.wrap(key), 0);
                 }
@@ -165,7 +182,8 @@ public final class LinkKeys {
     }
 
     private MlogException fileFailure(IOException cause) {
-        return new MlogException(ErrorCode.STORAGE_ERROR, "cannot use the key file " + file + ": " + cause);
+        return new MlogException(
+                ErrorCode.STORAGE_ERROR, "cannot use the key file " + file + ": " + cause);
     }
 
     private static byte[] random(int length) {

@@ -74,8 +74,12 @@ public final class Source implements AutoCloseable {
      * @param name of the link
      * @param clusterId empty to accept any cluster, before the link exists
      */
-    public Source(String name, List<HostPort> addresses, Optional<String> clusterId,
-            SourceProperties properties, MemoryBudget memory) {
+    public Source(
+            String name,
+            List<HostPort> addresses,
+            Optional<String> clusterId,
+            SourceProperties properties,
+            MemoryBudget memory) {
         this.name = name;
         this.addresses = List.copyOf(addresses);
         this.clusterId = clusterId;
@@ -105,7 +109,9 @@ public final class Source implements AutoCloseable {
         try {
             return result.get();
         } catch (ExecutionException e) {
-            throw failure("cannot %s on the source %s".formatted(what, this), Objects.requireNonNullElse(e.getCause(), e));
+            throw failure(
+                    "cannot %s on the source %s".formatted(what, this),
+                    Objects.requireNonNullElse(e.getCause(), e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MlogException(ErrorCode.NOT_READY, "the broker is stopping");
@@ -143,12 +149,18 @@ public final class Source implements AutoCloseable {
                 known = Stream.concat(Stream.of(node), response.brokers().stream()).toList();
                 return response;
             } catch (MlogException e) {
-                failure = failure == null || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE ? e : failure;
+                failure =
+                        failure == null || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE
+                                ? e
+                                : failure;
             }
             if (Time.SYSTEM.hiResClockMs() > deadlineMs) {
                 // The next call begins with the nodes that this call has not reached.
-                known = candidates.stream().distinct()
-                        .sorted(Comparator.comparing(each -> tried.contains(address(each)))).toList();
+                known =
+                        candidates.stream()
+                                .distinct()
+                                .sorted(Comparator.comparing(each -> tried.contains(address(each))))
+                                .toList();
                 break;
             }
         }
@@ -157,7 +169,8 @@ public final class Source implements AutoCloseable {
 
     private void requireSameCluster(Node node, @Nullable String found) {
         if (clusterId.isPresent() && !clusterId.get().equals(found)) {
-            throw new MlogException(ErrorCode.INCONSISTENT_CLUSTER_ID,
+            throw new MlogException(
+                    ErrorCode.INCONSISTENT_CLUSTER_ID,
                     "%s belongs to cluster %s, but the source of link %s is cluster %s: set the source's address with 'mlog link alter %s --from HOST:PORT'"
                             .formatted(address(node), found, name, clusterId.get(), name));
         }
@@ -172,14 +185,16 @@ public final class Source implements AutoCloseable {
     public Node leader(TopicPartition partition) {
         Node leader = metadata(List.of(partition.topic())).buildCluster().leaderFor(partition);
         if (leader == null || leader.isEmpty()) {
-            throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE,
+            throw new MlogException(
+                    ErrorCode.LEADER_NOT_AVAILABLE,
                     "%s has no leader on the source %s".formatted(partition, this));
         }
         return leader;
     }
 
     /** Sends the request once. After BROKER_NOT_AVAILABLE, the request may have taken effect. */
-    public <R extends AbstractResponse> R send(Node node, AbstractRequest.Builder<?> request, Class<R> type) {
+    public <R extends AbstractResponse> R send(
+            Node node, AbstractRequest.Builder<?> request, Class<R> type) {
         NetworkClient client = borrow();
         boolean reusable = false;
         try {
@@ -187,16 +202,27 @@ public final class Source implements AutoCloseable {
             if (!NetworkClientUtils.isReady(client, node, Time.SYSTEM.milliseconds())) {
                 client.close(node.idString());
             }
-            if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, SourceClients.REQUEST_TIMEOUT_MS)) {
+            if (!NetworkClientUtils.awaitReady(
+                    client, node, Time.SYSTEM, SourceClients.REQUEST_TIMEOUT_MS)) {
                 throw new IOException("the connection timed out");
             }
-            ClientRequest sent = client.newClientRequest(node.idString(), request,
-                    Time.SYSTEM.milliseconds(), true, CALL_TIMEOUT_MS, null);
-            R response = type.cast(NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM).responseBody());
+            ClientRequest sent =
+                    client.newClientRequest(
+                            node.idString(),
+                            request,
+                            Time.SYSTEM.milliseconds(),
+                            true,
+                            CALL_TIMEOUT_MS,
+                            null);
+            R response =
+                    type.cast(
+                            NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+                                    .responseBody());
             reusable = true;
             return response;
         } catch (IOException e) {
-            throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE,
+            throw new MlogException(
+                    ErrorCode.BROKER_NOT_AVAILABLE,
                     "the source does not respond at %s: check that every mlog broker can reach this address, and that its listener uses security.protocol=%s"
                             .formatted(address(node), properties.protocol()));
         } catch (KafkaException | IllegalStateException | BufferUnderflowException e) {
@@ -209,7 +235,8 @@ public final class Source implements AutoCloseable {
     }
 
     /** A new client, which the caller closes. The caller also releases complete responses. */
-    public NetworkClient networkClient(MetadataUpdater updater, int maxInFlight, int maxResponseBytes, MemoryPool pool) {
+    public NetworkClient networkClient(
+            MetadataUpdater updater, int maxInFlight, int maxResponseBytes, MemoryPool pool) {
         return clients.networkClient(updater, maxInFlight, maxResponseBytes, pool);
     }
 
@@ -239,7 +266,8 @@ public final class Source implements AutoCloseable {
     private synchronized NetworkClient borrow() {
         requireOpen();
         return idle.isEmpty()
-                ? clients.countedClient(new ManualMetadataUpdater(), memory, MetadataRecoveryStrategy.NONE)
+                ? clients.countedClient(
+                        new ManualMetadataUpdater(), memory, MetadataRecoveryStrategy.NONE)
                 : idle.pop();
     }
 
@@ -249,28 +277,44 @@ public final class Source implements AutoCloseable {
 
     private void requireOpen() {
         if (closed) {
-            throw new MlogException(ErrorCode.NOT_READY,
-                    "link %s has changed, or the broker is stopping: repeat the command".formatted(name));
+            throw new MlogException(
+                    ErrorCode.NOT_READY,
+                    "link %s has changed, or the broker is stopping: repeat the command"
+                            .formatted(name));
         }
     }
 
     /**
-     * The source's error code is not passed on. A client would take it for an error of this cluster,
-     * and would authenticate again or look for another leader.
+     * The source's error code is not passed on. A client would take it for an error of this
+     * cluster, and would authenticate again or look for another leader.
      */
     private static MlogException failure(String what, Throwable cause) {
         MlogException failure =
                 switch (cause) {
-                    case SslAuthenticationException e -> new MlogException(ErrorCode.INVALID_CONFIG,
-                            "%s: the TLS handshake failed (%s): check the certificates in --source-config"
-                                    .formatted(what, Objects.requireNonNullElse(e.getCause(), e).getMessage()));
-                    case AuthenticationException e -> new MlogException(ErrorCode.INVALID_CONFIG,
-                            "%s: %s: check the credentials in --source-config".formatted(what, e.getMessage()));
-                    case AuthorizationException e -> new MlogException(ErrorCode.POLICY_VIOLATION,
-                            "%s: the source's ACLs deny this to the link's user (%s)".formatted(what, Errors.forException(e)));
-                    default -> new MlogException(
-                            cause instanceof RetriableException ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
-                            what + ": " + cause.getMessage());
+                    case SslAuthenticationException e ->
+                            new MlogException(
+                                    ErrorCode.INVALID_CONFIG,
+                                    "%s: the TLS handshake failed (%s): check the certificates in --source-config"
+                                            .formatted(
+                                                    what,
+                                                    Objects.requireNonNullElse(e.getCause(), e)
+                                                            .getMessage()));
+                    case AuthenticationException e ->
+                            new MlogException(
+                                    ErrorCode.INVALID_CONFIG,
+                                    "%s: %s: check the credentials in --source-config"
+                                            .formatted(what, e.getMessage()));
+                    case AuthorizationException e ->
+                            new MlogException(
+                                    ErrorCode.POLICY_VIOLATION,
+                                    "%s: the source's ACLs deny this to the link's user (%s)"
+                                            .formatted(what, Errors.forException(e)));
+                    default ->
+                            new MlogException(
+                                    cause instanceof RetriableException
+                                            ? ErrorCode.BROKER_NOT_AVAILABLE
+                                            : ErrorCode.INVALID_REQUEST,
+                                    what + ": " + cause.getMessage());
                 };
         failure.addSuppressed(cause);
         return failure;

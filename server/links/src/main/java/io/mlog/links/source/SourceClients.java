@@ -68,19 +68,41 @@ final class SourceClients {
     }
 
     /** A response returns to {@code pool} only if its connection closes before it is complete. */
-    NetworkClient networkClient(MetadataUpdater updater, int maxInFlight, int maxResponseBytes, MemoryPool pool) {
+    NetworkClient networkClient(
+            MetadataUpdater updater, int maxInFlight, int maxResponseBytes, MemoryPool pool) {
         Selector selector =
-                new Selector(maxResponseBytes, IDLE_MS, new Metrics(), Time.SYSTEM, "link", Map.of(),
-                        false, false, channels(), pool, logContext);
+                new Selector(
+                        maxResponseBytes,
+                        IDLE_MS,
+                        new Metrics(),
+                        Time.SYSTEM,
+                        "link",
+                        Map.of(),
+                        false,
+                        false,
+                        channels(),
+                        pool,
+                        logContext);
         return networkClient(selector, updater, maxInFlight, MetadataRecoveryStrategy.NONE);
     }
 
     /** A client whose responses count as {@link MemoryKind#WORK} while they arrive. */
-    NetworkClient countedClient(MetadataUpdater updater, MemoryBudget memory, MetadataRecoveryStrategy recovery) {
+    NetworkClient countedClient(
+            MetadataUpdater updater, MemoryBudget memory, MetadataRecoveryStrategy recovery) {
         WorkPool pool = new WorkPool(memory);
         Selector selector =
-                new Selector((int) Math.min(pool.size(), Integer.MAX_VALUE), IDLE_MS, new Metrics(),
-                        Time.SYSTEM, "link", Map.of(), false, false, channels(), pool, logContext) {
+                new Selector(
+                        (int) Math.min(pool.size(), Integer.MAX_VALUE),
+                        IDLE_MS,
+                        new Metrics(),
+                        Time.SYSTEM,
+                        "link",
+                        Map.of(),
+                        false,
+                        false,
+                        channels(),
+                        pool,
+                        logContext) {
                     @Override
                     public void poll(long timeoutMs) throws IOException {
                         super.poll(timeoutMs);
@@ -92,16 +114,26 @@ final class SourceClients {
 
     /** Kafka has no public factory that takes a network client. */
     Admin admin(List<Node> bootstrap, MemoryBudget memory) {
-        AdminMetadataManager metadata = new AdminMetadataManager(logContext, BACKOFF_MS, REQUEST_TIMEOUT_MS, false);
+        AdminMetadataManager metadata =
+                new AdminMetadataManager(logContext, BACKOFF_MS, REQUEST_TIMEOUT_MS, false);
         metadata.update(
-                Cluster.bootstrap(bootstrap.stream()
-                        .map(node -> InetSocketAddress.createUnresolved(node.host(), node.port()))
-                        .toList()),
+                Cluster.bootstrap(
+                        bootstrap.stream()
+                                .map(node ->
+                                        InetSocketAddress.createUnresolved(
+                                                node.host(), node.port()))
+                                .toList()),
                 Time.SYSTEM.milliseconds());
-        NetworkClient client = countedClient(metadata.updater(), memory, MetadataRecoveryStrategy.REBOOTSTRAP);
+        NetworkClient client =
+                countedClient(metadata.updater(), memory, MetadataRecoveryStrategy.REBOOTSTRAP);
         try {
-            Method create = KafkaAdminClient.class.getDeclaredMethod(
-                    "createInternal", AdminClientConfig.class, AdminMetadataManager.class, KafkaClient.class, Time.class);
+            Method create =
+                    KafkaAdminClient.class.getDeclaredMethod(
+                            "createInternal",
+                            AdminClientConfig.class,
+                            AdminMetadataManager.class,
+                            KafkaClient.class,
+                            Time.class);
             create.setAccessible(true);
             return (Admin) create.invoke(null, config, metadata, client, Time.SYSTEM);
         } catch (ReflectiveOperationException e) {
@@ -111,21 +143,41 @@ final class SourceClients {
     }
 
     private NetworkClient networkClient(
-            Selector selector, MetadataUpdater updater, int maxInFlight, MetadataRecoveryStrategy recovery) {
-        return new NetworkClient(selector, updater, clientId, maxInFlight, BACKOFF_MS, MAX_BACKOFF_MS,
-                Selectable.USE_DEFAULT_BUFFER_SIZE, Selectable.USE_DEFAULT_BUFFER_SIZE,
-                3 * REQUEST_TIMEOUT_MS, CONNECT_TIMEOUT_MS, REQUEST_TIMEOUT_MS, Time.SYSTEM, true,
-                new ApiVersions(), logContext, recovery, BootstrapConfiguration.DISABLED, false);
+            Selector selector,
+            MetadataUpdater updater,
+            int maxInFlight,
+            MetadataRecoveryStrategy recovery) {
+        return new NetworkClient(
+                selector,
+                updater,
+                clientId,
+                maxInFlight,
+                BACKOFF_MS,
+                MAX_BACKOFF_MS,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                3 * REQUEST_TIMEOUT_MS,
+                CONNECT_TIMEOUT_MS,
+                REQUEST_TIMEOUT_MS,
+                Time.SYSTEM,
+                true,
+                new ApiVersions(),
+                logContext,
+                recovery,
+                BootstrapConfiguration.DISABLED,
+                false);
     }
 
     private ChannelBuilder channels() {
-        SecurityProtocol protocol = SecurityProtocol.forName(config.getString(SourceProperties.PROTOCOL));
+        SecurityProtocol protocol =
+                SecurityProtocol.forName(config.getString(SourceProperties.PROTOCOL));
         try {
             return protocol.name.startsWith("SASL")
                     ? saslChannels(protocol)
                     : ClientUtils.createChannelBuilder(config, Time.SYSTEM, logContext);
         } catch (KafkaException e) {
-            throw new MlogException(ErrorCode.INVALID_CONFIG,
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
                     "the TLS or SASL properties for the source cannot be used: " + e.getMessage());
         }
     }
@@ -133,14 +185,30 @@ final class SourceClients {
     private ChannelBuilder saslChannels(SecurityProtocol protocol) {
         String mechanism = config.getString(SourceProperties.MECHANISM);
         ChannelBuilder channels =
-                new SaslChannelBuilder(ConnectionMode.CLIENT,
+                new SaslChannelBuilder(
+                        ConnectionMode.CLIENT,
                         Map.of(mechanism, JaasContext.loadClientContext(config.values())),
-                        protocol, null, false, mechanism, null, null, null, Time.SYSTEM, logContext, null) {
+                        protocol,
+                        null,
+                        false,
+                        mechanism,
+                        null,
+                        null,
+                        null,
+                        Time.SYSTEM,
+                        logContext,
+                        null) {
                     @Override
                     protected SaslClientAuthenticator buildClientAuthenticator(
-                            Map<String, ?> configs, AuthenticateCallbackHandler handler, String id,
-                            String host, String principal, TransportLayer transport, Subject subject) {
-                        return super.buildClientAuthenticator(configs, handler, id, host, principal, limited(transport), subject);
+                            Map<String, ?> configs,
+                            AuthenticateCallbackHandler handler,
+                            String id,
+                            String host,
+                            String principal,
+                            TransportLayer transport,
+                            Subject subject) {
+                        return super.buildClientAuthenticator(
+                                configs, handler, id, host, principal, limited(transport), subject);
                     }
                 };
         channels.configure(config.values());
@@ -149,23 +217,25 @@ final class SourceClients {
 
     /** The authenticator ignores the selector's limit. It reads each size into a 4-byte buffer. */
     private static TransportLayer limited(TransportLayer transport) {
-        return (TransportLayer) Proxy.newProxyInstance(
-                TransportLayer.class.getClassLoader(),
-                new Class<?>[] {TransportLayer.class},
-                (_, method, arguments) -> {
-                    try {
-                        Object result = method.invoke(transport, arguments);
-                        if (method.getName().equals("read")
-                                && arguments[0] instanceof ByteBuffer size
-                                && size.capacity() == Integer.BYTES
-                                && size.getInt(0) > MAX_SASL_RESPONSE_BYTES) {
-                            throw new IOException("the response is not in Kafka's protocol");
-                        }
-                        return result;
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
-                });
+        return (TransportLayer)
+                Proxy.newProxyInstance(
+                        TransportLayer.class.getClassLoader(),
+                        new Class<?>[] {TransportLayer.class},
+                        (_, method, arguments) -> {
+                            try {
+                                Object result = method.invoke(transport, arguments);
+                                if (method.getName().equals("read")
+                                        && arguments[0] instanceof ByteBuffer size
+                                        && size.capacity() == Integer.BYTES
+                                        && size.getInt(0) > MAX_SASL_RESPONSE_BYTES) {
+                                    throw new IOException(
+                                            "the response is not in Kafka's protocol");
+                                }
+                                return result;
+                            } catch (InvocationTargetException e) {
+                                throw e.getTargetException();
+                            }
+                        });
     }
 
     /** Never delays a response. Other work waits instead while the share is used up. */

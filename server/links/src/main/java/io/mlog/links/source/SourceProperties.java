@@ -31,8 +31,17 @@ public record SourceProperties(Map<String, String> values) {
     public static final String HOST_VERIFICATION = "ssl.endpoint.identification.algorithm";
 
     private static final List<String> ALLOWED =
-            List.of(PROTOCOL, MECHANISM, USER, PASSWORD, TRUSTED, CHAIN, KEY, HOST_VERIFICATION,
-                    "ssl.enabled.protocols", "ssl.cipher.suites");
+            List.of(
+                    PROTOCOL,
+                    MECHANISM,
+                    USER,
+                    PASSWORD,
+                    TRUSTED,
+                    CHAIN,
+                    KEY,
+                    HOST_VERIFICATION,
+                    "ssl.enabled.protocols",
+                    "ssl.cipher.suites");
     private static final List<String> SECRET = List.of(PASSWORD, KEY);
 
     /**
@@ -43,26 +52,40 @@ public record SourceProperties(Map<String, String> values) {
         String protocol = values.getOrDefault(PROTOCOL, "PLAINTEXT");
         requireOneOf(PROTOCOL, protocol, "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
         for (String name : values.keySet()) {
-            require(ALLOWED.contains(name),
+            require(
+                    ALLOWED.contains(name),
                     "a link does not accept the property %s: use only %s"
                             .formatted(name.split("[^\\w.-]", 2)[0], String.join(", ", ALLOWED)));
-            require(name.equals(PROTOCOL)
-                            || (name.startsWith("ssl.") ? protocol.endsWith("SSL") : protocol.startsWith("SASL")),
-                    "%s has no effect with %s=%s: correct one of them".formatted(name, PROTOCOL, protocol));
+            require(
+                    name.equals(PROTOCOL)
+                            || (name.startsWith("ssl.")
+                                    ? protocol.endsWith("SSL")
+                                    : protocol.startsWith("SASL")),
+                    "%s has no effect with %s=%s: correct one of them"
+                            .formatted(name, PROTOCOL, protocol));
         }
         if (protocol.startsWith("SASL")) {
-            requireOneOf(MECHANISM, values.getOrDefault(MECHANISM, ""), "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
+            requireOneOf(
+                    MECHANISM,
+                    values.getOrDefault(MECHANISM, ""),
+                    "PLAIN",
+                    "SCRAM-SHA-256",
+                    "SCRAM-SHA-512");
             for (String name : List.of(USER, PASSWORD)) {
                 require(!values.getOrDefault(name, "").isEmpty(), protocol + " requires " + name);
             }
         }
         for (String name : List.of(TRUSTED, CHAIN)) {
-            require(!values.getOrDefault(name, "").contains("PRIVATE KEY"),
-                    "%s contains a private key: put the key only into %s, which is stored encrypted".formatted(name, KEY));
+            require(
+                    !values.getOrDefault(name, "").contains("PRIVATE KEY"),
+                    "%s contains a private key: put the key only into %s, which is stored encrypted"
+                            .formatted(name, KEY));
         }
-        require(values.containsKey(CHAIN) == values.containsKey(KEY),
+        require(
+                values.containsKey(CHAIN) == values.containsKey(KEY),
                 "a client certificate requires both %s and %s".formatted(CHAIN, KEY));
-        require(values.getOrDefault(HOST_VERIFICATION, "").matches("(?i)(https)?"),
+        require(
+                values.getOrDefault(HOST_VERIFICATION, "").matches("(?i)(https)?"),
                 HOST_VERIFICATION + " must be https or empty");
     }
 
@@ -98,12 +121,18 @@ public record SourceProperties(Map<String, String> values) {
         kafka.remove(USER);
         kafka.remove(PASSWORD);
         if (protocol().startsWith("SASL")) {
-            Class<?> module = "PLAIN".equals(values.get(MECHANISM)) ? PlainLoginModule.class : ScramLoginModule.class;
-            kafka.put("sasl.jaas.config",
+            Class<?> module =
+                    "PLAIN".equals(values.get(MECHANISM))
+                            ? PlainLoginModule.class
+                            : ScramLoginModule.class;
+            kafka.put(
+                    "sasl.jaas.config",
                     "%s required username=\"%s\" password=\"%s\";"
                             .formatted(module.getName(), escaped(USER), escaped(PASSWORD)));
         }
-        String trusted = find(TRUSTED).orElseGet(() -> protocol().endsWith("SSL") ? Pem.of(systemCas.get()) : "");
+        String trusted =
+                find(TRUSTED)
+                        .orElseGet(() -> protocol().endsWith("SSL") ? Pem.of(systemCas.get()) : "");
         if (!trusted.isEmpty()) {
             kafka.put(TRUSTED, trusted);
             kafka.put("ssl.truststore.type", "PEM");
@@ -114,7 +143,8 @@ public record SourceProperties(Map<String, String> values) {
 
     /** Kafka's parser of JAAS also ends a quoted value at a line break. */
     private String escaped(String name) {
-        return find(name).orElseThrow()
+        return find(name)
+                .orElseThrow()
                 .replace("\\", "\\\\")
                 .replace("\"", "\\\"")
                 .replace("\n", "\\n")
@@ -122,7 +152,9 @@ public record SourceProperties(Map<String, String> values) {
     }
 
     private static void requireOneOf(String name, String value, String... allowed) {
-        require(List.of(allowed).contains(value), name + " must be one of " + String.join(", ", allowed));
+        require(
+                List.of(allowed).contains(value),
+                name + " must be one of " + String.join(", ", allowed));
     }
 
     private static void require(boolean condition, String message) {

@@ -21,9 +21,11 @@ public final class Sources implements AutoCloseable {
 
     public Sources(FeatureContext context) {
         this.context = context;
-        this.keys = new LinkKeys(
-                context.config().node().clusterKeys().stream().map(Secret::text).toList(),
-                context.directory().files(), context.directory().root());
+        this.keys =
+                new LinkKeys(
+                        context.config().node().clusterKeys().stream().map(Secret::text).toList(),
+                        context.directory().files(),
+                        context.directory().root());
     }
 
     /**
@@ -35,7 +37,8 @@ public final class Sources implements AutoCloseable {
     public synchronized Source of(Link link) {
         Link current = context.log().image().links().existing(link.name());
         if (closed || !current.sourceClusterId().equals(link.sourceClusterId())) {
-            throw new MlogException(ErrorCode.NOT_READY,
+            throw new MlogException(
+                    ErrorCode.NOT_READY,
                     "link %s was replaced, or the broker is stopping".formatted(link.name()));
         }
         Opened previous = opened.get(link.name());
@@ -50,7 +53,13 @@ public final class Sources implements AutoCloseable {
                 && previous.source.properties().equals(properties)) {
             source = previous.source;
         } else {
-            source = new Source(current.name(), current.bootstrap(), Optional.of(current.sourceClusterId()), properties, context.memory());
+            source =
+                    new Source(
+                            current.name(),
+                            current.bootstrap(),
+                            Optional.of(current.sourceClusterId()),
+                            properties,
+                            context.memory());
             if (previous != null) {
                 previous.source.close();
             }
@@ -62,10 +71,13 @@ public final class Sources implements AutoCloseable {
     /** The link's properties with its decrypted secrets. */
     public SourceProperties propertiesOf(Link link) {
         Map<String, String> all = new HashMap<>(link.properties());
-        all.putAll(keys.decrypt(link.secrets().encrypted())
-                .orElseThrow(() -> new MlogException(ErrorCode.INVALID_CONFIG,
-                        "this broker has no key that decrypts the credentials of link %s: give all brokers the same cluster-key, and run 'mlog link alter %s --source-config FILE'"
-                                .formatted(link.name(), link.name()))));
+        all.putAll(
+                keys.decrypt(link.secrets().encrypted())
+                        .orElseThrow(() ->
+                                new MlogException(
+                                        ErrorCode.INVALID_CONFIG,
+                                        "this broker has no key that decrypts the credentials of link %s: give all brokers the same cluster-key, and run 'mlog link alter %s --source-config FILE'"
+                                                .formatted(link.name(), link.name()))));
         return new SourceProperties(all);
     }
 

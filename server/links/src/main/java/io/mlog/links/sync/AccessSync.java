@@ -54,25 +54,49 @@ public final class AccessSync implements LinkTask {
         Source source = sources.of(link);
         source.checkClusterId();
         SourceAccess access = new SourceAccess(source);
-        access.acls().ifPresent(acls -> {
-            // A cutover may have set or lifted its fence during the read.
-            MetadataImage image = context.log().image();
-            apply(name, AccessCopy.acls(acls, image.access().acls(), image.links().copiedBy(name).acls(),
-                    acl -> AccessCopy.follows(before, name, acl) && AccessCopy.follows(image, name, acl)));
-        });
-        access.quotas().ifPresent(quotas -> {
-            MetadataImage image = context.log().image();
-            apply(name, AccessCopy.quotas(quotas, image.access(), image.links().copiedBy(name)));
-        });
+        access.acls()
+                .ifPresent(acls -> {
+                    // A cutover may have set or lifted its fence during the read.
+                    MetadataImage image = context.log().image();
+                    apply(
+                            name,
+                            AccessCopy.acls(
+                                    acls,
+                                    image.access().acls(),
+                                    image.links().copiedBy(name).acls(),
+                                    acl ->
+                                            AccessCopy.follows(before, name, acl)
+                                                    && AccessCopy.follows(image, name, acl)));
+                });
+        access.quotas()
+                .ifPresent(quotas -> {
+                    MetadataImage image = context.log().image();
+                    apply(
+                            name,
+                            AccessCopy.quotas(
+                                    quotas, image.access(), image.links().copiedBy(name)));
+                });
         List<String> unsupported = access.unsupported();
-        omissions.compute(name, (_, _) -> unsupported.isEmpty() ? null
-                : new Omission("Link %s omits %d of the source's ACLs and quotas. %s".formatted(name, unsupported.size(), unsupported.getFirst()), access.omitsDenial()));
+        omissions.compute(
+                name,
+                (_, _) ->
+                        unsupported.isEmpty()
+                                ? null
+                                : new Omission(
+                                        "Link %s omits %d of the source's ACLs and quotas. %s"
+                                                .formatted(
+                                                        name,
+                                                        unsupported.size(),
+                                                        unsupported.getFirst()),
+                                        access.omitsDenial()));
     }
 
     private void apply(String link, List<AccessEdit> edits) {
         Caller broker = context.callers().caller(Principals.NODE, "127.0.0.1");
         for (int from = 0; from < edits.size(); from += MetadataLimits.CHANGES_AT_ONCE) {
-            List<AccessEdit> some = edits.subList(from, Math.min(edits.size(), from + MetadataLimits.CHANGES_AT_ONCE));
+            List<AccessEdit> some =
+                    edits.subList(
+                            from, Math.min(edits.size(), from + MetadataLimits.CHANGES_AT_ONCE));
             LinkSteps.commit(context.log(), List.of(new LinkStep.CopyAccess(link, some)));
             some.forEach(edit -> audit(broker, " for link " + link, edit));
         }
@@ -82,9 +106,17 @@ public final class AccessSync implements LinkTask {
         switch (edit) {
             case AccessEdit.AddAcl(var acl) -> broker.changed("add", "ACL " + acl + origin);
             case AccessEdit.RemoveAcl(var acl) -> broker.changed("remove", "ACL " + acl + origin);
-            case AccessEdit.SetQuota(var entity, var key, var value) -> broker.changed("set", "quota %s=%s of %s%s".formatted(key.kafkaName(), value, entity, origin));
-            case AccessEdit.RemoveQuota(var entity, var key) -> broker.changed("remove", "quota %s of %s%s".formatted(key.kafkaName(), entity, origin));
-            case AccessEdit.SetCredential _, AccessEdit.RemoveCredential _ -> throw new IllegalArgumentException("a link copies no users");
+            case AccessEdit.SetQuota(var entity, var key, var value) ->
+                    broker.changed(
+                            "set",
+                            "quota %s=%s of %s%s"
+                                    .formatted(key.kafkaName(), value, entity, origin));
+            case AccessEdit.RemoveQuota(var entity, var key) ->
+                    broker.changed(
+                            "remove",
+                            "quota %s of %s%s".formatted(key.kafkaName(), entity, origin));
+            case AccessEdit.SetCredential _, AccessEdit.RemoveCredential _ ->
+                    throw new IllegalArgumentException("a link copies no users");
         }
     }
 
@@ -92,8 +124,16 @@ public final class AccessSync implements LinkTask {
     public void report(FindingReport report) {
         omissions.keySet().retainAll(context.log().image().links().byName().keySet());
         if (!omissions.isEmpty()) {
-            report.cluster(omissions.values().stream().anyMatch(Omission::ofDenial) ? FindingReport.Level.WARNING : FindingReport.Level.ADVICE, FindingCause.LINK_ACCESS_OMITTED,
-                    String.join(" ", new TreeMap<>(omissions).values().stream().map(Omission::sentence).toList()) + " Create replacements before the cutover, with mlog acl add or mlog quota set.");
+            report.cluster(
+                    omissions.values().stream().anyMatch(Omission::ofDenial)
+                            ? FindingReport.Level.WARNING
+                            : FindingReport.Level.ADVICE,
+                    FindingCause.LINK_ACCESS_OMITTED,
+                    String.join(
+                                    " ",
+                                    new TreeMap<>(omissions)
+                                            .values().stream().map(Omission::sentence).toList())
+                            + " Create replacements before the cutover, with mlog acl add or mlog quota set.");
         }
     }
 }

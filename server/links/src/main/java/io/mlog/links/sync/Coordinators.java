@@ -14,5 +14,6 @@ interface Coordinators {
     /** Whether one OffsetFetch request may name several groups (KIP-709). */
     boolean fetchesInBatches(int broker);
 
-    <R extends AbstractResponse> R send(int broker, AbstractRequest.Builder<?> request, Class<R> type);
+    <R extends AbstractResponse> R send(
+            int broker, AbstractRequest.Builder<?> request, Class<R> type);
 }

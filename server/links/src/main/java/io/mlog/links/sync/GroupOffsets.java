@@ -62,14 +62,25 @@ final class GroupOffsets {
         this.topics = topics;
         this.cluster = cluster;
         for (int broker : cluster.brokers()) {
-            var listed = cluster.send(broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponse.class).data();
+            var listed =
+                    cluster.send(
+                                    broker,
+                                    new ListGroupsRequest.Builder(new ListGroupsRequestData()),
+                                    ListGroupsResponse.class)
+                            .data();
             if (listed.errorCode() != Errors.NONE.code()) {
-                throw new MlogException(ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "broker %d of %s cannot list its groups: %s".formatted(broker, cluster, Errors.forCode(listed.errorCode())));
+                throw new MlogException(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "broker %d of %s cannot list its groups: %s"
+                                .formatted(broker, cluster, Errors.forCode(listed.errorCode())));
             }
             for (ListedGroup each : listed.groups()) {
-                boolean empty = each.groupState().equalsIgnoreCase("Empty") || each.groupState().equalsIgnoreCase("Dead");
-                groups.put(each.groupId(), new Group(each.groupId(), broker, each.protocolType(), !empty));
+                boolean empty =
+                        each.groupState().equalsIgnoreCase("Empty")
+                                || each.groupState().equalsIgnoreCase("Dead");
+                groups.put(
+                        each.groupId(),
+                        new Group(each.groupId(), broker, each.protocolType(), !empty));
             }
         }
     }
@@ -96,15 +107,33 @@ final class GroupOffsets {
             if (group != null && group.isShare()) {
                 offsets.put(group.name(), () -> startOffsets(group));
             } else if (group != null) {
-                byCoordinator.computeIfAbsent(group.coordinator(), _ -> new ArrayList<>()).add(group.name());
+                byCoordinator
+                        .computeIfAbsent(group.coordinator(), _ -> new ArrayList<>())
+                        .add(group.name());
             }
         }
         byCoordinator.forEach((broker, names) -> {
-            for (List<String> batch : cluster.fetchesInBatches(broker) ? List.of(names) : names.stream().map(List::of).toList()) {
-                var request = new OffsetFetchRequestData().setRequireStable(settled)
-                        .setGroups(batch.stream().map(name -> new OffsetFetchRequestGroup().setGroupId(name).setTopics(null)).toList());
-                var response = cluster.send(broker, OffsetFetchRequest.Builder.forTopicNames(request, true), OffsetFetchResponse.class);
-                batch.forEach(name -> offsets.put(name, () -> committed(name, response.group(name))));
+            for (List<String> batch :
+                    cluster.fetchesInBatches(broker)
+                            ? List.of(names)
+                            : names.stream().map(List::of).toList()) {
+                var request =
+                        new OffsetFetchRequestData()
+                                .setRequireStable(settled)
+                                .setGroups(
+                                        batch.stream()
+                                                .map(name ->
+                                                        new OffsetFetchRequestGroup()
+                                                                .setGroupId(name)
+                                                                .setTopics(null))
+                                                .toList());
+                var response =
+                        cluster.send(
+                                broker,
+                                OffsetFetchRequest.Builder.forTopicNames(request, true),
+                                OffsetFetchResponse.class);
+                batch.forEach(
+                        name -> offsets.put(name, () -> committed(name, response.group(name))));
             }
         });
         return offsets;
@@ -120,8 +149,12 @@ final class GroupOffsets {
             for (var each : topic.partitions()) {
                 check(cluster, group, each.errorCode());
                 if (each.committedOffset() >= 0) {
-                    offsets.put(new TopicPartition(topic.name(), each.partitionIndex()),
-                            new Offset(each.committedOffset(), each.committedLeaderEpoch(), Objects.requireNonNullElse(each.metadata(), "")));
+                    offsets.put(
+                            new TopicPartition(topic.name(), each.partitionIndex()),
+                            new Offset(
+                                    each.committedOffset(),
+                                    each.committedLeaderEpoch(),
+                                    Objects.requireNonNullElse(each.metadata(), "")));
                 }
             }
         }
@@ -129,10 +162,21 @@ final class GroupOffsets {
     }
 
     private Map<TopicPartition, Offset> startOffsets(Group group) {
-        var request = new DescribeShareGroupOffsetsRequestData()
-                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup().setGroupId(group.name()).setTopics(null)));
-        var response = cluster.send(group.coordinator(), new DescribeShareGroupOffsetsRequest.Builder(request), DescribeShareGroupOffsetsResponse.class)
-                .data().groups().getFirst();
+        var request =
+                new DescribeShareGroupOffsetsRequestData()
+                        .setGroups(
+                                List.of(
+                                        new DescribeShareGroupOffsetsRequestGroup()
+                                                .setGroupId(group.name())
+                                                .setTopics(null)));
+        var response =
+                cluster.send(
+                                group.coordinator(),
+                                new DescribeShareGroupOffsetsRequest.Builder(request),
+                                DescribeShareGroupOffsetsResponse.class)
+                        .data()
+                        .groups()
+                        .getFirst();
         check(cluster, group.name(), response.errorCode());
         Map<TopicPartition, Offset> offsets = new HashMap<>();
         for (var topic : response.topics()) {
@@ -142,9 +186,13 @@ final class GroupOffsets {
             for (var each : topic.partitions()) {
                 check(cluster, group.name(), each.errorCode());
                 if (each.startOffset() >= 0) {
-                    offsets.put(new TopicPartition(topic.topicName(), each.partitionIndex()), new Offset(each.startOffset(), -1, ""));
+                    offsets.put(
+                            new TopicPartition(topic.topicName(), each.partitionIndex()),
+                            new Offset(each.startOffset(), -1, ""));
                 } else {
-                    unstarted.putIfAbsent(group.name(), new TopicPartition(topic.topicName(), each.partitionIndex()));
+                    unstarted.putIfAbsent(
+                            group.name(),
+                            new TopicPartition(topic.topicName(), each.partitionIndex()));
                 }
             }
         }
@@ -159,43 +207,67 @@ final class GroupOffsets {
     /** Throws if this cluster has a group of that name whose offsets are of the other kind. */
     void requireSameKind(Group other) {
         if (find(other.name()).filter(group -> group.isShare() != other.isShare()).isPresent()) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST,
-                    "group '%s' is a share group in only one of the two clusters: delete the group that is not needed".formatted(other.name()));
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "group '%s' is a share group in only one of the two clusters: delete the group that is not needed"
+                            .formatted(other.name()));
         }
     }
 
-    /** Sets offsets in the group with the name of {@code other}. NON_EMPTY_GROUP if it has members. */
+    /**
+     * Sets offsets in the group with the name of {@code other}. NON_EMPTY_GROUP if it has members.
+     */
     void write(Group other, Map<TopicPartition, Offset> offsets) {
         if (offsets.isEmpty()) {
             return;
         }
         String name = other.name();
         Map<String, Map<Integer, Offset>> byTopic = new HashMap<>();
-        offsets.forEach((partition, offset) -> byTopic.computeIfAbsent(partition.topic(), _ -> new HashMap<>()).put(partition.partition(), offset));
-        int broker = find(name).map(Group::coordinator).orElseGet(() -> cluster.coordinatorOf(name));
-        AbstractResponse response = cluster.send(broker, other.isShare() ? reset(name, byTopic) : commit(name, byTopic), AbstractResponse.class);
+        offsets.forEach((partition, offset) ->
+                byTopic.computeIfAbsent(partition.topic(), _ -> new HashMap<>())
+                        .put(partition.partition(), offset));
+        int broker =
+                find(name).map(Group::coordinator).orElseGet(() -> cluster.coordinatorOf(name));
+        AbstractResponse response =
+                cluster.send(
+                        broker,
+                        other.isShare() ? reset(name, byTopic) : commit(name, byTopic),
+                        AbstractResponse.class);
         if (response instanceof AlterShareGroupOffsetsResponse share) {
             check(cluster, name, share.data().errorCode());
         }
         response.errorCounts().keySet().forEach(error -> check(cluster, name, error.code()));
     }
 
-    private static AbstractRequest.Builder<?> commit(String group, Map<String, Map<Integer, Offset>> byTopic) {
+    private static AbstractRequest.Builder<?> commit(
+            String group, Map<String, Map<Integer, Offset>> byTopic) {
         var request = new OffsetCommitRequestData().setGroupId(group);
         byTopic.forEach((name, offsets) -> {
             var topic = new OffsetCommitRequestTopic().setName(name);
-            offsets.forEach((number, each) -> topic.partitions().add(new OffsetCommitRequestPartition().setPartitionIndex(number)
-                    .setCommittedOffset(each.offset()).setCommittedLeaderEpoch(each.leaderEpoch()).setCommittedMetadata(each.metadata())));
+            offsets.forEach((number, each) ->
+                    topic.partitions()
+                            .add(
+                                    new OffsetCommitRequestPartition()
+                                            .setPartitionIndex(number)
+                                            .setCommittedOffset(each.offset())
+                                            .setCommittedLeaderEpoch(each.leaderEpoch())
+                                            .setCommittedMetadata(each.metadata())));
             request.topics().add(topic);
         });
         return OffsetCommitRequest.Builder.forTopicNames(request);
     }
 
-    private static AbstractRequest.Builder<?> reset(String group, Map<String, Map<Integer, Offset>> byTopic) {
+    private static AbstractRequest.Builder<?> reset(
+            String group, Map<String, Map<Integer, Offset>> byTopic) {
         var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
         byTopic.forEach((name, offsets) -> {
             var topic = new AlterShareGroupOffsetsRequestTopic().setTopicName(name);
-            offsets.forEach((number, each) -> topic.partitions().add(new AlterShareGroupOffsetsRequestPartition().setPartitionIndex(number).setStartOffset(each.offset())));
+            offsets.forEach((number, each) ->
+                    topic.partitions()
+                            .add(
+                                    new AlterShareGroupOffsetsRequestPartition()
+                                            .setPartitionIndex(number)
+                                            .setStartOffset(each.offset())));
             request.topics().add(topic);
         });
         return new AlterShareGroupOffsetsRequest.Builder(request);
@@ -208,14 +280,31 @@ final class GroupOffsets {
         }
         String returned = "%s returned %s for group '%s'".formatted(cluster, error, group);
         throw switch (error) {
-            case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS, NON_EMPTY_GROUP -> new MlogException(ErrorCode.NON_EMPTY_GROUP,
-                    "group '%s' has members on %s, so its offsets cannot be set: stop these consumers".formatted(group, cluster));
-            case GROUP_AUTHORIZATION_FAILED -> new MlogException(ErrorCode.POLICY_VIOLATION,
-                    returned + ": allow the link's user DESCRIBE on the group, and READ for a rollback");
-            case INVALID_COMMIT_OFFSET_SIZE -> new MlogException(ErrorCode.POLICY_VIOLATION, returned + ": delete unused groups, or raise MLOG_HEAP");
-            case UNSTABLE_OFFSET_COMMIT -> new MlogException(ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "group '%s' has offsets in an open transaction on %s: wait until the transaction ends".formatted(group, cluster));
-            default -> new MlogException(error.exception() instanceof RetriableException ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST, returned);
+            case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS, NON_EMPTY_GROUP ->
+                    new MlogException(
+                            ErrorCode.NON_EMPTY_GROUP,
+                            "group '%s' has members on %s, so its offsets cannot be set: stop these consumers"
+                                    .formatted(group, cluster));
+            case GROUP_AUTHORIZATION_FAILED ->
+                    new MlogException(
+                            ErrorCode.POLICY_VIOLATION,
+                            returned
+                                    + ": allow the link's user DESCRIBE on the group, and READ for a rollback");
+            case INVALID_COMMIT_OFFSET_SIZE ->
+                    new MlogException(
+                            ErrorCode.POLICY_VIOLATION,
+                            returned + ": delete unused groups, or raise MLOG_HEAP");
+            case UNSTABLE_OFFSET_COMMIT ->
+                    new MlogException(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                            "group '%s' has offsets in an open transaction on %s: wait until the transaction ends"
+                                    .formatted(group, cluster));
+            default ->
+                    new MlogException(
+                            error.exception() instanceof RetriableException
+                                    ? ErrorCode.COORDINATOR_NOT_AVAILABLE
+                                    : ErrorCode.INVALID_REQUEST,
+                            returned);
         };
     }
 }

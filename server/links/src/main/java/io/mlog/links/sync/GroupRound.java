@@ -62,7 +62,13 @@ final class GroupRound {
         }
     }
 
-    GroupRound(LocalCoordinators here, SourceBrokers brokers, Link link, LinkProgress progress, OffsetHistory history, Predicate<String> topics) {
+    GroupRound(
+            LocalCoordinators here,
+            SourceBrokers brokers,
+            Link link,
+            LinkProgress progress,
+            OffsetHistory history,
+            Predicate<String> topics) {
         this.context = here.context();
         this.link = link;
         this.progress = progress;
@@ -81,17 +87,23 @@ final class GroupRound {
     /** Handles up to {@code count} groups from that name on, and returns the name of the next. */
     Optional<String> copy(String first, int count, Mode mode, Consumer<Result> results) {
         List<Group> groups = source.from(first);
-        inBatches(groups.subList(0, Math.min(count, groups.size())), batch -> {
-            var there = source.read(batch, mode == Mode.COPY_SETTLED);
-            var here = local.read(batch, false);
-            leadersAreFresh = false;
-            forEach(batch, group -> {
-                List<Partition> partitions = partitions(group, offsets(there, group), offsets(here, group));
-                if (!partitions.isEmpty()) {
-                    results.accept(copy(group, partitions, mode));
-                }
-            });
-        });
+        inBatches(
+                groups.subList(0, Math.min(count, groups.size())),
+                batch -> {
+                    var there = source.read(batch, mode == Mode.COPY_SETTLED);
+                    var here = local.read(batch, false);
+                    leadersAreFresh = false;
+                    forEach(
+                            batch,
+                            group -> {
+                                List<Partition> partitions =
+                                        partitions(
+                                                group, offsets(there, group), offsets(here, group));
+                                if (!partitions.isEmpty()) {
+                                    results.accept(copy(group, partitions, mode));
+                                }
+                            });
+                });
         return groups.stream().skip(count).map(Group::name).findFirst();
     }
 
@@ -122,33 +134,44 @@ final class GroupRound {
 
     /** Sets the local offsets on the source. A group that never moved keeps its progress there. */
     void copyBack() {
-        inBatches(local.from(""), batch -> {
-            var here = local.read(batch, true);
-            var there = source.read(batch, false);
-            forEach(batch, group -> {
-                Map<TopicPartition, Offset> returned = new HashMap<>(offsets(here, group));
-                if (returned.isEmpty()) {
-                    return;
-                }
-                source.requireSameKind(group);
-                offsets(there, group).forEach((partition, old) -> {
-                    long offset = returned.getOrDefault(partition, old).offset();
-                    if (offset == old.offset() || (offset < old.offset() && !hasMoved(group.name()))) {
-                        returned.remove(partition);
-                    }
+        inBatches(
+                local.from(""),
+                batch -> {
+                    var here = local.read(batch, true);
+                    var there = source.read(batch, false);
+                    forEach(
+                            batch,
+                            group -> {
+                                Map<TopicPartition, Offset> returned =
+                                        new HashMap<>(offsets(here, group));
+                                if (returned.isEmpty()) {
+                                    return;
+                                }
+                                source.requireSameKind(group);
+                                offsets(there, group)
+                                        .forEach((partition, old) -> {
+                                            long offset =
+                                                    returned.getOrDefault(partition, old).offset();
+                                            if (offset == old.offset()
+                                                    || (offset < old.offset()
+                                                            && !hasMoved(group.name()))) {
+                                                returned.remove(partition);
+                                            }
+                                        });
+                                // The source does not know the leader epochs of this cluster.
+                                returned.replaceAll((_, offset) -> offset.withoutEpoch());
+                                source.write(group, returned);
+                            });
                 });
-                // The source does not know the leader epochs of this cluster.
-                returned.replaceAll((_, offset) -> offset.withoutEpoch());
-                source.write(group, returned);
-            });
-        });
     }
 
     /** Kafka stores a share partition's start offset only with the first acknowledgement. */
     Stream<String> unstartedShareGroups() {
-        return source.unstarted().entrySet().stream().filter(each -> !hasMoved(each.getKey()))
-                .map(each -> "Share group '%s' has no start offset in %s on the source. In such partitions it skips the existing records here, unless you set its share.auto.offset.reset=earliest before its consumers move."
-                        .formatted(each.getKey(), each.getValue()));
+        return source.unstarted().entrySet().stream()
+                .filter(each -> !hasMoved(each.getKey()))
+                .map(each ->
+                        "Share group '%s' has no start offset in %s on the source. In such partitions it skips the existing records here, unless you set its share.auto.offset.reset=earliest before its consumers move."
+                                .formatted(each.getKey(), each.getValue()));
     }
 
     /** One for each group that failed. */
@@ -156,31 +179,54 @@ final class GroupRound {
         return failures;
     }
 
-    private List<Partition> partitions(Group group, Map<TopicPartition, Offset> there, Map<TopicPartition, Offset> here) {
+    private List<Partition> partitions(
+            Group group, Map<TopicPartition, Offset> there, Map<TopicPartition, Offset> here) {
         // An outdated high watermark would undo what a later round has copied.
-        if (!leadersAreFresh && there.entrySet().stream().anyMatch(each -> each.getValue().offset() > highWatermark(each.getKey()))) {
+        if (!leadersAreFresh
+                && there.entrySet().stream()
+                        .anyMatch(
+                                each -> each.getValue().offset() > highWatermark(each.getKey()))) {
             leaders = progress.of(link);
             leadersAreFresh = true;
         }
         Map<TopicPartition, Seen> seen = history.of(group.name()).offsets();
         List<Partition> partitions = new ArrayList<>();
-        new TreeMap<>(there).forEach((name, offset) -> linked(name.topic()).ifPresent(topic -> {
-            boolean promoted = topic.state() != LinkState.FOLLOWING;
-            if (context.log().image().partition(name).isEmpty() || !(promoted || topic.copies(name.partition()))) {
-                return;
-            }
-            long end = promoted ? topic.cutoverOffset(name.partition()) : highWatermark(name);
-            if (end < 0) {
-                throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE,
-                        "the offsets of group '%s' wait for a leader of %s in this cluster".formatted(group.name(), name));
-            }
-            partitions.add(new Partition(name, promoted, end, offset, here.getOrDefault(name, Offset.ABSENT), Optional.ofNullable(seen.get(name))));
-        }));
+        new TreeMap<>(there)
+                .forEach((name, offset) ->
+                        linked(name.topic())
+                                .ifPresent(topic -> {
+                                    boolean promoted = topic.state() != LinkState.FOLLOWING;
+                                    if (context.log().image().partition(name).isEmpty()
+                                            || !(promoted || topic.copies(name.partition()))) {
+                                        return;
+                                    }
+                                    long end =
+                                            promoted
+                                                    ? topic.cutoverOffset(name.partition())
+                                                    : highWatermark(name);
+                                    if (end < 0) {
+                                        throw new MlogException(
+                                                ErrorCode.LEADER_NOT_AVAILABLE,
+                                                "the offsets of group '%s' wait for a leader of %s in this cluster"
+                                                        .formatted(group.name(), name));
+                                    }
+                                    partitions.add(
+                                            new Partition(
+                                                    name,
+                                                    promoted,
+                                                    end,
+                                                    offset,
+                                                    here.getOrDefault(name, Offset.ABSENT),
+                                                    Optional.ofNullable(seen.get(name))));
+                                }));
         return partitions;
     }
 
     private Optional<LinkedTopic> linked(String topic) {
-        return context.log().image().links().topic(brokers.topicId(topic))
+        return context.log()
+                .image()
+                .links()
+                .topic(brokers.topicId(topic))
                 .filter(found -> found.link().equals(link.name()) && takesOffsets(found));
     }
 
@@ -195,15 +241,26 @@ final class GroupRound {
         for (Partition each : result.partitions()) {
             long after = result.localOffset(each).offset();
             // A commit on the source stays new until a round has acted on it.
-            long there = each.previous().filter(_ -> !committed && !each.wanted().equals(each.local()) && !each.changedLocally()).map(Seen::source).orElse(each.source().offset());
-            seen.put(each.name(), new Seen(there, committed ? after : each.local().offset(), after));
+            long there =
+                    each.previous()
+                            .filter(_ ->
+                                    !committed
+                                            && !each.wanted().equals(each.local())
+                                            && !each.changedLocally())
+                            .map(Seen::source)
+                            .orElse(each.source().offset());
+            seen.put(
+                    each.name(), new Seen(there, committed ? after : each.local().offset(), after));
         }
         history.put(group.name(), new OffsetHistory.Entry(everJoined(group), seen));
     }
 
     /** A share group has its protocol type from the first copy on. */
     private boolean everJoined(Group group) {
-        return !group.isShare() && local.find(group.name()).filter(here -> !here.protocolType().isEmpty()).isPresent();
+        return !group.isShare()
+                && local.find(group.name())
+                        .filter(here -> !here.protocolType().isEmpty())
+                        .isPresent();
     }
 
     private boolean hasMoved(String group) {
@@ -212,7 +269,13 @@ final class GroupRound {
 
     private void record(String group, boolean moved) {
         if (moved != hasMoved(group)) {
-            LinkSteps.commit(context.log(), List.of(new LinkStep.MoveGroups(link.name(), moved ? Set.of(group) : Set.of(), moved ? Set.of() : Set.of(group))));
+            LinkSteps.commit(
+                    context.log(),
+                    List.of(
+                            new LinkStep.MoveGroups(
+                                    link.name(),
+                                    moved ? Set.of(group) : Set.of(),
+                                    moved ? Set.of() : Set.of(group))));
         }
     }
 
@@ -232,7 +295,9 @@ final class GroupRound {
             try {
                 action.accept(group);
             } catch (MlogException e) {
-                if (e.code() == ErrorCode.NOT_READY || e.code() == ErrorCode.BROKER_NOT_AVAILABLE || e.code() == ErrorCode.REQUEST_TIMED_OUT) {
+                if (e.code() == ErrorCode.NOT_READY
+                        || e.code() == ErrorCode.BROKER_NOT_AVAILABLE
+                        || e.code() == ErrorCode.REQUEST_TIMED_OUT) {
                     throw e; // Every other group would wait for the same timeout.
                 }
                 failures.add(e);
@@ -240,7 +305,8 @@ final class GroupRound {
         }
     }
 
-    private static Map<TopicPartition, Offset> offsets(Map<String, Supplier<Map<TopicPartition, Offset>>> read, Group group) {
+    private static Map<TopicPartition, Offset> offsets(
+            Map<String, Supplier<Map<TopicPartition, Offset>>> read, Group group) {
         return read.getOrDefault(group.name(), Map::of).get();
     }
 }

@@ -40,6 +40,7 @@ public final class GroupSync implements LinkTask {
 
     /** How long a round is repeated while a coordinator loads or a transaction ends. */
     private static final long PATIENCE_MS = 2_000;
+
     private static final long COMPARISON_PATIENCE_MS = 10_000;
     private static final long RETRY_MS = 50;
 
@@ -55,9 +56,11 @@ public final class GroupSync implements LinkTask {
      *
      * @param next the first group that was not compared
      */
-    public record Comparison(int groups, List<String> differences, List<String> notes, Optional<String> next) {}
+    public record Comparison(
+            int groups, List<String> differences, List<String> notes, Optional<String> next) {}
 
-    public GroupSync(FeatureContext context, Services services, Sources sources, LinkProgress progress) {
+    public GroupSync(
+            FeatureContext context, Services services, Sources sources, LinkProgress progress) {
         this.context = context;
         this.local = new LocalCoordinators(context, services.groups());
         this.sources = sources;
@@ -66,17 +69,27 @@ public final class GroupSync implements LinkTask {
 
     @Override
     public void run(Link link) {
-        if (context.log().image().links().topicsOf(link.name()).stream().noneMatch(GroupRound::takesOffsets)) {
+        if (context.log().image().links().topicsOf(link.name()).stream()
+                .noneMatch(GroupRound::takesOffsets)) {
             return;
         }
-        retrying(PATIENCE_MS, () -> {
-        GroupRound round = round(link, _ -> true);
-        round.copy("", ALL, Mode.COPY, _ -> {});
-        blockers.put(link.name(), round.failures().stream().filter(e -> !e.code().retriable()).limit(MAX_NOTES)
-                .map(e -> "Offsets cannot be copied, because %s.".formatted(e.reason())).toList());
-        requireComplete(round.failures());
-        return true;
-        });
+        retrying(
+                PATIENCE_MS,
+                () -> {
+                    GroupRound round = round(link, _ -> true);
+                    round.copy("", ALL, Mode.COPY, _ -> {});
+                    blockers.put(
+                            link.name(),
+                            round.failures().stream()
+                                    .filter(e -> !e.code().retriable())
+                                    .limit(MAX_NOTES)
+                                    .map(e ->
+                                            "Offsets cannot be copied, because %s."
+                                                    .formatted(e.reason()))
+                                    .toList());
+                    requireComplete(round.failures());
+                    return true;
+                });
     }
 
     /** Why {@link #copyFinal} would fail, according to the last round. Does not block. */
@@ -104,31 +117,50 @@ public final class GroupSync implements LinkTask {
 
     private List<String> finalRound(Link link, Collection<String> topics, Mode mode) {
         Set<String> selected = Set.copyOf(topics);
-        return retrying(PATIENCE_MS, () -> {
-            List<String> notes = new ArrayList<>();
-            GroupRound round = round(link, topic -> selected.contains(topic) || isWritable(topic));
-            round.copy("", ALL, mode, result -> {
-                List<Partition> kept = differing(result).filter(each -> selected.contains(each.name().topic())).toList();
-                if (result.copy().moved() && !kept.isEmpty() && notes.size() <= MAX_NOTES) {
-                    notes.add(notes.size() == MAX_NOTES ? "More groups keep their local offsets: mlog link verify %s lists them.".formatted(link.name()) : describe(result, kept));
-                }
-            });
-            requireComplete(round.failures());
-            round.unstartedShareGroups().limit(MAX_NOTES).forEach(notes::add);
-            return notes;
-        });
+        return retrying(
+                PATIENCE_MS,
+                () -> {
+                    List<String> notes = new ArrayList<>();
+                    GroupRound round =
+                            round(link, topic -> selected.contains(topic) || isWritable(topic));
+                    round.copy(
+                            "",
+                            ALL,
+                            mode,
+                            result -> {
+                                List<Partition> kept =
+                                        differing(result)
+                                                .filter(each ->
+                                                        selected.contains(each.name().topic()))
+                                                .toList();
+                                if (result.copy().moved()
+                                        && !kept.isEmpty()
+                                        && notes.size() <= MAX_NOTES) {
+                                    notes.add(
+                                            notes.size() == MAX_NOTES
+                                                    ? "More groups keep their local offsets: mlog link verify %s lists them."
+                                                            .formatted(link.name())
+                                                    : describe(result, kept));
+                                }
+                            });
+                    requireComplete(round.failures());
+                    round.unstartedShareGroups().limit(MAX_NOTES).forEach(notes::add);
+                    return notes;
+                });
     }
 
     /** Sets the local offsets in these topics on the source, which must have all their records. */
     public void copyBack(Link link, Collection<String> topics) {
-        retrying(PATIENCE_MS, () -> {
-            // A group may have moved since the last round.
-            round(link, _ -> true).copy("", ALL, Mode.OBSERVE, _ -> {});
-            GroupRound round = round(link, Set.copyOf(topics)::contains);
-            round.copyBack();
-            requireComplete(round.failures());
-            return true;
-        });
+        retrying(
+                PATIENCE_MS,
+                () -> {
+                    // A group may have moved since the last round.
+                    round(link, _ -> true).copy("", ALL, Mode.OBSERVE, _ -> {});
+                    GroupRound round = round(link, Set.copyOf(topics)::contains);
+                    round.copyBack();
+                    requireComplete(round.failures());
+                    return true;
+                });
     }
 
     /**
@@ -136,28 +168,49 @@ public final class GroupSync implements LinkTask {
      * copied first, because running consumers are always ahead of the last round.
      */
     public Comparison compare(Link link, Predicate<String> topics, String first) {
-        return retrying(COMPARISON_PATIENCE_MS, () -> {
-            List<String> differences = new ArrayList<>();
-            List<String> notes = new ArrayList<>();
-            Set<String> compared = new HashSet<>();
-            GroupRound round = round(link, _ -> true);
-            Optional<String> next = round.copy(first, GROUPS_PER_COMPARISON, link.paused() ? Mode.OBSERVE : Mode.COPY, result -> {
-                if (result.partitions().stream().anyMatch(each -> topics.test(each.name().topic()))) {
-                    compared.add(result.group());
-                }
-                List<Partition> differing = differing(result).filter(each -> topics.test(each.name().topic())).toList();
-                List<Partition> unexpected = differing.stream().filter(each -> !isExpected(result, each)).toList();
-                if (!unexpected.isEmpty()) {
-                    differences.add(describe(result, unexpected));
-                } else if (!differing.isEmpty()) {
-                    notes.add(describe(result, differing));
-                }
-            });
-            requireComplete(round.failures().stream().filter(e -> e.code().retriable()).toList());
-            round.failures().forEach(e -> differences.add("Offsets cannot be compared, because %s.".formatted(e.reason())));
-            round.unstartedShareGroups().forEach(notes::add);
-            return new Comparison(compared.size(), differences, notes, next);
-        });
+        return retrying(
+                COMPARISON_PATIENCE_MS,
+                () -> {
+                    List<String> differences = new ArrayList<>();
+                    List<String> notes = new ArrayList<>();
+                    Set<String> compared = new HashSet<>();
+                    GroupRound round = round(link, _ -> true);
+                    Optional<String> next =
+                            round.copy(
+                                    first,
+                                    GROUPS_PER_COMPARISON,
+                                    link.paused() ? Mode.OBSERVE : Mode.COPY,
+                                    result -> {
+                                        if (result.partitions().stream()
+                                                .anyMatch(
+                                                        each -> topics.test(each.name().topic()))) {
+                                            compared.add(result.group());
+                                        }
+                                        List<Partition> differing =
+                                                differing(result)
+                                                        .filter(each ->
+                                                                topics.test(each.name().topic()))
+                                                        .toList();
+                                        List<Partition> unexpected =
+                                                differing.stream()
+                                                        .filter(each -> !isExpected(result, each))
+                                                        .toList();
+                                        if (!unexpected.isEmpty()) {
+                                            differences.add(describe(result, unexpected));
+                                        } else if (!differing.isEmpty()) {
+                                            notes.add(describe(result, differing));
+                                        }
+                                    });
+                    requireComplete(
+                            round.failures().stream().filter(e -> e.code().retriable()).toList());
+                    round.failures()
+                            .forEach(e ->
+                                    differences.add(
+                                            "Offsets cannot be compared, because %s."
+                                                    .formatted(e.reason())));
+                    round.unstartedShareGroups().forEach(notes::add);
+                    return new Comparison(compared.size(), differences, notes, next);
+                });
     }
 
     /** Releases the state of the links that this broker no longer synchronizes. Does not block. */
@@ -165,29 +218,43 @@ public final class GroupSync implements LinkTask {
         Set<String> links = context.log().image().links().byName().keySet();
         blockers.keySet().retainAll(links);
         histories.forEach((link, history) -> {
-            if ((!links.contains(link) || history.term != term()) && histories.remove(link, history)) {
+            if ((!links.contains(link) || history.term != term())
+                    && histories.remove(link, history)) {
                 history.close();
             }
         });
     }
 
     private static Stream<Partition> differing(Result result) {
-        return result.partitions().stream().filter(each -> result.localOffset(each).offset() != each.wanted().offset());
+        return result.partitions().stream()
+                .filter(each -> result.localOffset(each).offset() != each.wanted().offset());
     }
 
     private static boolean isExpected(Result result, Partition partition) {
-        return partition.promoted() ? result.copy().moved() : result.hasMembers() && partition.local().offset() > partition.wanted().offset();
+        return partition.promoted()
+                ? result.copy().moved()
+                : result.hasMembers() && partition.local().offset() > partition.wanted().offset();
     }
 
     private static String describe(Result result, List<Partition> partitions) {
         Partition first = partitions.getFirst();
         long here = result.localOffset(first).offset();
-        return "Group '%s' has offset %d in %s on the source, and %s here%s.%s".formatted(
-                result.group(), first.source().offset(), first.name(), here == OffsetCopy.NONE ? "none" : Long.toString(here),
-                partitions.size() == 1 ? "" : " (%d partitions differ)".formatted(partitions.size()),
-                !result.copy().moved() ? ""
-                        : " The group was used in this cluster, so it keeps its local offsets."
-                                + (first.promoted() || result.hasMembers() ? "" : " To copy them again, run mlog group delete %s before the cutover.".formatted(ShellWord.of(result.group()))));
+        return "Group '%s' has offset %d in %s on the source, and %s here%s.%s"
+                .formatted(
+                        result.group(),
+                        first.source().offset(),
+                        first.name(),
+                        here == OffsetCopy.NONE ? "none" : Long.toString(here),
+                        partitions.size() == 1
+                                ? ""
+                                : " (%d partitions differ)".formatted(partitions.size()),
+                        !result.copy().moved()
+                                ? ""
+                                : " The group was used in this cluster, so it keeps its local offsets."
+                                        + (first.promoted() || result.hasMembers()
+                                                ? ""
+                                                : " To copy them again, run mlog group delete %s before the cutover."
+                                                        .formatted(ShellWord.of(result.group()))));
     }
 
     private long term() {
@@ -201,14 +268,23 @@ public final class GroupSync implements LinkTask {
 
     private GroupRound round(Link link, Predicate<String> topics) {
         prune();
-        return new GroupRound(local, new SourceBrokers(sources.of(link)), link, progress,
-                histories.computeIfAbsent(link.name(), _ -> new OffsetHistory(context.memory(), term())), topics);
+        return new GroupRound(
+                local,
+                new SourceBrokers(sources.of(link)),
+                link,
+                progress,
+                histories.computeIfAbsent(
+                        link.name(), _ -> new OffsetHistory(context.memory(), term())),
+                topics);
     }
 
     private static void requireComplete(List<MlogException> failures) {
         if (!failures.isEmpty()) {
             MlogException first = failures.getFirst();
-            throw new MlogException(first.code(), "the offsets of %s were not copied: %s".formatted(Plural.of(failures.size(), "group"), first.reason()));
+            throw new MlogException(
+                    first.code(),
+                    "the offsets of %s were not copied: %s"
+                            .formatted(Plural.of(failures.size(), "group"), first.reason()));
         }
     }
 
@@ -218,8 +294,11 @@ public final class GroupSync implements LinkTask {
             try {
                 return attempt.get();
             } catch (MlogException e) {
-                if (!e.code().retriable() || e.code() == ErrorCode.NOT_READY || Thread.currentThread().isInterrupted()
-                        || System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
+                if (!e.code().retriable()
+                        || e.code() == ErrorCode.NOT_READY
+                        || Thread.currentThread().isInterrupted()
+                        || System.nanoTime() - startNanos
+                                > TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
                     throw e;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS * failures));

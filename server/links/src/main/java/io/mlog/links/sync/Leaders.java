@@ -26,7 +26,9 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
-/** Reads the partitions of one cluster as a consumer. Methods block, and fail with an MlogException. */
+/**
+ * Reads the partitions of one cluster as a consumer. Methods block, and fail with an MlogException.
+ */
 public interface Leaders {
     int FETCH_BYTES = 1 << 20;
 
@@ -37,24 +39,43 @@ public interface Leaders {
     short FETCH_VERSION = 12;
 
     /** Sends a request to the partition's leader. */
-    <R extends AbstractResponse> R send(TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type);
+    <R extends AbstractResponse> R send(
+            TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type);
 
     /** Fetches once. The last batch may be incomplete. The records stay taken from {@code room}. */
-    default PartitionData fetch(TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
-        FetchPartition wanted = new FetchPartition().setPartition(partition.partition()).setFetchOffset(offset).setPartitionMaxBytes(FETCH_BYTES);
-        FetchRequestData data = new FetchRequestData().setMaxWaitMs(FETCH_WAIT_MS).setMinBytes(1).setMaxBytes(FETCH_BYTES)
-                .setIsolationLevel(isolation.id())
-                .setTopics(List.of(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(wanted))));
-        var request = new AbstractRequest.Builder<FetchRequest>(ApiKeys.FETCH, FETCH_VERSION) {
-            @Override
-            public FetchRequest build(short version) {
-                return new FetchRequest(data, version);
-            }
-        };
+    default PartitionData fetch(
+            TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
+        FetchPartition wanted =
+                new FetchPartition()
+                        .setPartition(partition.partition())
+                        .setFetchOffset(offset)
+                        .setPartitionMaxBytes(FETCH_BYTES);
+        FetchRequestData data =
+                new FetchRequestData()
+                        .setMaxWaitMs(FETCH_WAIT_MS)
+                        .setMinBytes(1)
+                        .setMaxBytes(FETCH_BYTES)
+                        .setIsolationLevel(isolation.id())
+                        .setTopics(
+                                List.of(
+                                        new FetchTopic()
+                                                .setTopic(partition.topic())
+                                                .setPartitions(List.of(wanted))));
+        var request =
+                new AbstractRequest.Builder<FetchRequest>(ApiKeys.FETCH, FETCH_VERSION) {
+                    @Override
+                    public FetchRequest build(short version) {
+                        return new FetchRequest(data, version);
+                    }
+                };
         FetchResponseData response = send(partition, request, FetchResponse.class).data();
         check(partition, response.errorCode());
         // A throttled response has no partitions.
-        PartitionData fetched = response.responses().stream().flatMap(topic -> topic.partitions().stream()).findFirst().orElseGet(PartitionData::new);
+        PartitionData fetched =
+                response.responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .findFirst()
+                        .orElseGet(PartitionData::new);
         check(partition, fetched.errorCode());
         room.take(FetchResponse.recordsSize(fetched));
         return fetched;
@@ -62,13 +83,19 @@ public interface Leaders {
 
     /** The bytes of a fetch that includes open and aborted transactions. */
     default ByteBuffer batches(TopicPartition partition, long offset, Room room) {
-        return ((MemoryRecords) FetchResponse.recordsOrFail(fetch(partition, offset, IsolationLevel.READ_UNCOMMITTED, room))).buffer().slice();
+        return ((MemoryRecords)
+                        FetchResponse.recordsOrFail(
+                                fetch(partition, offset, IsolationLevel.READ_UNCOMMITTED, room)))
+                .buffer()
+                .slice();
     }
 
     /** Whether a complete batch, in any message format, begins at that position. */
     static boolean hasBatch(ByteBuffer batches, int at) {
         int left = batches.limit() - at - BatchHeader.LOG_OVERHEAD;
-        return left > 0 && BatchHeader.batchLength(batches, at) > 0 && BatchHeader.batchLength(batches, at) <= left;
+        return left > 0
+                && BatchHeader.batchLength(batches, at) > 0
+                && BatchHeader.batchLength(batches, at) <= left;
     }
 
     default long logStartOffset(TopicPartition partition) {
@@ -80,10 +107,23 @@ public interface Leaders {
     }
 
     private long offset(TopicPartition partition, long timestamp) {
-        var wanted = new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp);
-        var request = ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
-                .setTargetTimes(List.of(new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(wanted))));
-        var found = send(partition, request, ListOffsetsResponse.class).topics().getFirst().partitions().getFirst();
+        var wanted =
+                new ListOffsetsPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setTimestamp(timestamp);
+        var request =
+                ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
+                        .setTargetTimes(
+                                List.of(
+                                        new ListOffsetsTopic()
+                                                .setName(partition.topic())
+                                                .setPartitions(List.of(wanted))));
+        var found =
+                send(partition, request, ListOffsetsResponse.class)
+                        .topics()
+                        .getFirst()
+                        .partitions()
+                        .getFirst();
         check(partition, found.errorCode());
         return found.offset();
     }
@@ -91,8 +131,11 @@ public interface Leaders {
     private void check(TopicPartition partition, short code) {
         Errors error = Errors.forCode(code);
         if (error != Errors.NONE) {
-            boolean temporary = error == Errors.OFFSET_OUT_OF_RANGE || error.exception() instanceof RetriableException;
-            throw new MlogException(temporary ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
+            boolean temporary =
+                    error == Errors.OFFSET_OUT_OF_RANGE
+                            || error.exception() instanceof RetriableException;
+            throw new MlogException(
+                    temporary ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST,
                     "%s returned %s for %s".formatted(this, error, partition));
         }
     }

@@ -26,7 +26,10 @@ record LocalCoordinators(FeatureContext context, GroupService groups) implements
     @Override
     public Collection<Integer> brokers() {
         return context.log().image().topic(InternalTopics.CONSUMER_OFFSETS).stream()
-                .flatMap(topic -> topic.partitions().stream()).map(PartitionImage::leader).distinct().toList();
+                .flatMap(topic -> topic.partitions().stream())
+                .map(PartitionImage::leader)
+                .distinct()
+                .toList();
     }
 
     @Override
@@ -40,18 +43,32 @@ record LocalCoordinators(FeatureContext context, GroupService groups) implements
     }
 
     @Override
-    public <R extends AbstractResponse> R send(int broker, AbstractRequest.Builder<?> builder, Class<R> type) {
+    public <R extends AbstractResponse> R send(
+            int broker, AbstractRequest.Builder<?> builder, Class<R> type) {
         AbstractRequest request = builder.build();
         if (broker == context.self().brokerId()) {
-            ByteBuffer body = CommittedReader.await(
-                    groups.handle(new GroupRequest(request.apiKey().id, request.version(), request.serialize().buffer(), CALLER)), LocalLeaders.TIMEOUT_MS);
-            return type.cast(AbstractResponse.parseResponse(request.apiKey(), new ByteBufferAccessor(body), request.version()));
+            ByteBuffer body =
+                    CommittedReader.await(
+                            groups.handle(
+                                    new GroupRequest(
+                                            request.apiKey().id,
+                                            request.version(),
+                                            request.serialize().buffer(),
+                                            CALLER)),
+                            LocalLeaders.TIMEOUT_MS);
+            return type.cast(
+                    AbstractResponse.parseResponse(
+                            request.apiKey(), new ByteBufferAccessor(body), request.version()));
         }
         BrokerImage other = context.log().image().brokers().get(broker);
         if (other == null) {
-            throw new MlogException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "a partition of %s has no leader in this cluster".formatted(InternalTopics.CONSUMER_OFFSETS));
+            throw new MlogException(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "a partition of %s has no leader in this cluster"
+                            .formatted(InternalTopics.CONSUMER_OFFSETS));
         }
-        return type.cast(LocalLeaders.exchange(context, LANE, Route.to(other.rpcAddress()), request));
+        return type.cast(
+                LocalLeaders.exchange(context, LANE, Route.to(other.rpcAddress()), request));
     }
 
     @Override

@@ -34,41 +34,86 @@ import org.apache.kafka.common.requests.RequestHeader;
 public record LocalLeaders(FeatureContext context) implements Leaders {
     static final String CLIENT_ID = "mlog-link";
     static final int TIMEOUT_MS = 10_000;
-    private static final Lane LANE = Lane.kafka("link-reads", "mlog-link-peers", 32 << 20).withRetries();
+    private static final Lane LANE =
+            Lane.kafka("link-reads", "mlog-link-peers", 32 << 20).withRetries();
 
     @Override
-    public <R extends AbstractResponse> R send(TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
-        return type.cast(exchange(context, LANE, Route.toLeader(context.log()::image, partition), request.build()));
+    public <R extends AbstractResponse> R send(
+            TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
+        return type.cast(
+                exchange(
+                        context,
+                        LANE,
+                        Route.toLeader(context.log()::image, partition),
+                        request.build()));
     }
 
-    static AbstractResponse exchange(FeatureContext context, Lane lane, Route route, AbstractRequest request) {
-        ByteBuffer frame = CommittedReader.await(context.client().send(lane, route,
-                PeerRequest.undecoded(request.apiKey().name, OptionalInt.empty(), TIMEOUT_MS,
-                        id -> PeerFrame.request(CLIENT_ID, id, request.data(), request.version()))), 3 * TIMEOUT_MS);
-        return AbstractResponse.parseResponse(frame, new RequestHeader(request.apiKey(), request.version(), CLIENT_ID, frame.getInt(0)));
+    static AbstractResponse exchange(
+            FeatureContext context, Lane lane, Route route, AbstractRequest request) {
+        ByteBuffer frame =
+                CommittedReader.await(
+                        context.client()
+                                .send(
+                                        lane,
+                                        route,
+                                        PeerRequest.undecoded(
+                                                request.apiKey().name,
+                                                OptionalInt.empty(),
+                                                TIMEOUT_MS,
+                                                id ->
+                                                        PeerFrame.request(
+                                                                CLIENT_ID,
+                                                                id,
+                                                                request.data(),
+                                                                request.version()))),
+                        3 * TIMEOUT_MS);
+        return AbstractResponse.parseResponse(
+                frame,
+                new RequestHeader(request.apiKey(), request.version(), CLIENT_ID, frame.getInt(0)));
     }
 
     @Override
-    public PartitionData fetch(TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
+    public PartitionData fetch(
+            TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
         if (!leads(partition)) {
             return Leaders.super.fetch(partition, offset, isolation, room);
         }
-        PartitionFetched fetched = new CommittedReader(context.records(), new WorkMemory(context.memory(), 0), 0, () -> TIMEOUT_MS)
-                .fetch(partition, TopicId.ZERO, offset, Isolation.valueOf(isolation.name()), FETCH_BYTES);
+        PartitionFetched fetched =
+                new CommittedReader(
+                                context.records(),
+                                new WorkMemory(context.memory(), 0),
+                                0,
+                                () -> TIMEOUT_MS)
+                        .fetch(
+                                partition,
+                                TopicId.ZERO,
+                                offset,
+                                Isolation.valueOf(isolation.name()),
+                                FETCH_BYTES);
         try {
             if (fetched.error() != ErrorCode.NONE) {
-                throw new MlogException(fetched.error(), ErrorMessage.of(fetched.error(), fetched.message()));
+                throw new MlogException(
+                        fetched.error(), ErrorMessage.of(fetched.error(), fetched.message()));
             }
             room.take(fetched.records().sizeBytes());
             ByteBuffer bytes = ByteBuffer.allocate(fetched.records().sizeBytes());
             fetched.records().read(0, bytes);
-            return new PartitionData().setHighWatermark(fetched.highWatermark()).setLastStableOffset(fetched.lastStableOffset())
+            return new PartitionData()
+                    .setHighWatermark(fetched.highWatermark())
+                    .setLastStableOffset(fetched.lastStableOffset())
                     .setLogStartOffset(fetched.logStartOffset())
-                    .setAbortedTransactions(fetched.aborted().stream()
-                            .map(each -> new FetchResponseData.AbortedTransaction().setProducerId(each.producerId()).setFirstOffset(each.firstOffset())).toList())
+                    .setAbortedTransactions(
+                            fetched.aborted().stream()
+                                    .map(each ->
+                                            new FetchResponseData.AbortedTransaction()
+                                                    .setProducerId(each.producerId())
+                                                    .setFirstOffset(each.firstOffset()))
+                                    .toList())
                     .setRecords(MemoryRecords.readableRecords(bytes.flip()));
         } catch (IOException e) {
-            throw new MlogException(ErrorCode.STORAGE_ERROR, "records of %s cannot be read from disk: %s".formatted(partition, e));
+            throw new MlogException(
+                    ErrorCode.STORAGE_ERROR,
+                    "records of %s cannot be read from disk: %s".formatted(partition, e));
         } finally {
             fetched.records().release();
         }
@@ -76,20 +121,29 @@ public record LocalLeaders(FeatureContext context) implements Leaders {
 
     @Override
     public long logStartOffset(TopicPartition partition) {
-        return leads(partition) ? find(partition, new OffsetWanted.Earliest()) : Leaders.super.logStartOffset(partition);
+        return leads(partition)
+                ? find(partition, new OffsetWanted.Earliest())
+                : Leaders.super.logStartOffset(partition);
     }
 
     @Override
     public long highWatermark(TopicPartition partition) {
-        return leads(partition) ? find(partition, new OffsetWanted.Latest()) : Leaders.super.highWatermark(partition);
+        return leads(partition)
+                ? find(partition, new OffsetWanted.Latest())
+                : Leaders.super.highWatermark(partition);
     }
 
     private long find(TopicPartition partition, OffsetWanted wanted) {
-        return CommittedReader.await(context.records().findOffset(partition, wanted), TIMEOUT_MS).offset();
+        return CommittedReader.await(context.records().findOffset(partition, wanted), TIMEOUT_MS)
+                .offset();
     }
 
     private boolean leads(TopicPartition partition) {
-        return context.log().image().partition(partition).filter(found -> found.leader() == context.self().brokerId()).isPresent();
+        return context.log()
+                .image()
+                .partition(partition)
+                .filter(found -> found.leader() == context.self().brokerId())
+                .isPresent();
     }
 
     @Override

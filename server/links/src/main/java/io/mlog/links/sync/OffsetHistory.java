@@ -34,7 +34,9 @@ final class OffsetHistory {
      * @param everJoined whether the local group had a protocol type
      */
     record Entry(boolean everJoined, Map<TopicPartition, Seen> offsets) {
-        /** A member that joined at an unknown time proves nothing: the link may be a reverse link. */
+        /**
+         * A member that joined at an unknown time proves nothing: the link may be a reverse link.
+         */
         static final Entry UNKNOWN = new Entry(true, Map.of());
     }
 
@@ -49,14 +51,19 @@ final class OffsetHistory {
 
     synchronized void put(String group, Entry entry) {
         if (closed) {
-            throw new MlogException(ErrorCode.NOT_READY, "the link was deleted, or the controller has changed");
+            throw new MlogException(
+                    ErrorCode.NOT_READY, "the link was deleted, or the controller has changed");
         }
         long more = bytes(group, entry) - bytes(group, groups.get(group));
         if (more <= 0) {
             memory.add(MemoryKind.GROUPS, more);
         } else if (!memory.tryAdd(MemoryKind.GROUPS, more)) {
-            throw new MlogException(ErrorCode.POLICY_VIOLATION,
-                    MemoryBudget.rejection(MemoryKind.GROUPS, "the copy of group '%s'".formatted(group), memory.limitBytes(MemoryKind.GROUPS)));
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
+                    MemoryBudget.rejection(
+                            MemoryKind.GROUPS,
+                            "the copy of group '%s'".formatted(group),
+                            memory.limitBytes(MemoryKind.GROUPS)));
         }
         groups.put(group, entry);
     }
@@ -73,6 +80,10 @@ final class OffsetHistory {
     }
 
     private static long bytes(String group, @Nullable Entry entry) {
-        return entry == null ? 0 : GROUP_BYTES + 2L * group.length() + (long) PARTITION_BYTES * entry.offsets().size();
+        return entry == null
+                ? 0
+                : GROUP_BYTES
+                        + 2L * group.length()
+                        + (long) PARTITION_BYTES * entry.offsets().size();
     }
 }

@@ -25,14 +25,19 @@ public record SchemaSync(FeatureContext context) {
         MetadataImage image = context.log().image();
         // A registration reserves its ID before it appends its record.
         return image.schemaIds().equals(SchemaIds.NONE)
-                && image.topic(partition().topic()).filter(topic -> topic.partitions().size() == 1 && image.links().topic(topic.id()).isEmpty()).isPresent()
+                && image.topic(partition().topic())
+                        .filter(topic ->
+                                topic.partitions().size() == 1
+                                        && image.links().topic(topic.id()).isEmpty())
+                        .isPresent()
                 && new LocalLeaders(context).highWatermark(partition()) == 0;
     }
 
     /** Makes room for the source's topic of the same name. */
     public void deleteIfUnused() {
         if (isUnused()) {
-            CommittedReader.await(context.topics().delete(partition().topic()), LocalLeaders.TIMEOUT_MS);
+            CommittedReader.await(
+                    context.topics().delete(partition().topic()), LocalLeaders.TIMEOUT_MS);
         }
     }
 
@@ -44,7 +49,8 @@ public record SchemaSync(FeatureContext context) {
         if (topics.contains(partition().topic())) {
             SchemaIds known = context.log().image().schemaIds().with(copiedIds());
             var raise = new MetadataCommand.RaiseSchemaIds(SchemaIds.NONE.with(known).afterLoss());
-            if (CommittedReader.await(context.log().submit(raise), LocalLeaders.TIMEOUT_MS) instanceof CommandResult.Refused refused) {
+            if (CommittedReader.await(context.log().submit(raise), LocalLeaders.TIMEOUT_MS)
+                    instanceof CommandResult.Refused refused) {
                 throw refused.toException();
             }
         }
@@ -59,10 +65,16 @@ public record SchemaSync(FeatureContext context) {
             try (WorkMemory memory = new WorkMemory(context.memory(), LocalLeaders.TIMEOUT_MS)) {
                 ByteBuffer batches = local.batches(partition(), next, memory);
                 if (!Leaders.hasBatch(batches, 0)) {
-                    throw new MlogException(ErrorCode.OFFSET_NOT_AVAILABLE, "offset %d of %s cannot be read yet".formatted(next, partition()));
+                    throw new MlogException(
+                            ErrorCode.OFFSET_NOT_AVAILABLE,
+                            "offset %d of %s cannot be read yet".formatted(next, partition()));
                 }
-                for (int at = 0; Leaders.hasBatch(batches, at); at += BatchHeader.sizeBytes(batches, at)) {
-                    try (RecordReader records = RecordReader.open(batches, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, memory)) {
+                for (int at = 0;
+                        Leaders.hasBatch(batches, at);
+                        at += BatchHeader.sizeBytes(batches, at)) {
+                    try (RecordReader records =
+                            RecordReader.open(
+                                    batches, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, memory)) {
                         records.forEachRemaining(ids::note);
                     }
                     next = BatchHeader.lastOffset(batches, at) + 1;

@@ -22,9 +22,9 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.requests.CreateAclsRequest;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Reads the ACLs and quotas of a source once. One thread; blocks. */
 final class SourceAccess {
@@ -38,35 +38,70 @@ final class SourceAccess {
 
     /** Empty if the source has no authorizer. */
     Optional<Set<Acl>> acls() {
-        return offered(source.admin().describeAcls(AclBindingFilter.ANY).values(), "list the ACLs").map(bindings -> {
-            Set<Acl> acls = new TreeSet<>();
-            for (AclBinding each : bindings) {
-                try {
-                    acls.add(KafkaAcls.of(CreateAclsRequest.aclCreation(each)));
-                } catch (MlogException e) {
-                    omitsDenial |= each.entry().permissionType() == AclPermissionType.DENY;
-                    unsupported.add("The ACL %s %s for %s on %s '%s' is not copied: %s.".formatted(each.entry().permissionType(),
-                            each.entry().operation(), each.entry().principal(), each.pattern().resourceType(), each.pattern().name(), e.reason()));
-                }
-            }
-            return acls;
-        });
+        return offered(source.admin().describeAcls(AclBindingFilter.ANY).values(), "list the ACLs")
+                .map(bindings -> {
+                    Set<Acl> acls = new TreeSet<>();
+                    for (AclBinding each : bindings) {
+                        try {
+                            acls.add(KafkaAcls.of(CreateAclsRequest.aclCreation(each)));
+                        } catch (MlogException e) {
+                            omitsDenial |= each.entry().permissionType() == AclPermissionType.DENY;
+                            unsupported.add(
+                                    "The ACL %s %s for %s on %s '%s' is not copied: %s."
+                                            .formatted(
+                                                    each.entry().permissionType(),
+                                                    each.entry().operation(),
+                                                    each.entry().principal(),
+                                                    each.pattern().resourceType(),
+                                                    each.pattern().name(),
+                                                    e.reason()));
+                        }
+                    }
+                    return acls;
+                });
     }
 
     /** Empty if the source does not support quotas. */
     Optional<AccessImage> quotas() {
-        return offered(source.admin().describeClientQuotas(ClientQuotaFilter.all()).entities(), "list the quotas").map(quotas -> {
-            List<AccessEdit> edits = new ArrayList<>();
-            quotas.forEach((entity, values) -> values.forEach((key, value) -> {
-                try {
-                    edits.add(new AccessEdit.SetQuota(new QuotaEntity(name(entity, ClientQuotaEntity.USER), name(entity, ClientQuotaEntity.CLIENT_ID)), QuotaKey.ofKafkaName(key), value));
-                } catch (MlogException e) {
-                    unsupported.add("The quota %s=%s for %s is not copied, because mlog does not support it.".formatted(key, value,
-                            entity.entries().keySet().stream().sorted().map(type -> type + " " + name(entity, type).orElseThrow()).collect(Collectors.joining(", "))));
-                }
-            }));
-            return AccessImage.EMPTY.with(edits);
-        });
+        return offered(
+                        source.admin().describeClientQuotas(ClientQuotaFilter.all()).entities(),
+                        "list the quotas")
+                .map(quotas -> {
+                    List<AccessEdit> edits = new ArrayList<>();
+                    quotas.forEach((entity, values) ->
+                            values.forEach((key, value) -> {
+                                try {
+                                    edits.add(
+                                            new AccessEdit.SetQuota(
+                                                    new QuotaEntity(
+                                                            name(entity, ClientQuotaEntity.USER),
+                                                            name(
+                                                                    entity,
+                                                                    ClientQuotaEntity.CLIENT_ID)),
+                                                    QuotaKey.ofKafkaName(key),
+                                                    value));
+                                } catch (MlogException e) {
+                                    unsupported.add(
+                                            "The quota %s=%s for %s is not copied, because mlog does not support it."
+                                                    .formatted(
+                                                            key,
+                                                            value,
+                                                            entity.entries().keySet().stream()
+                                                                    .sorted()
+                                                                    .map(type ->
+                                                                            type
+                                                                                    + " "
+                                                                                    + name(
+                                                                                                    entity,
+                                                                                                    type)
+                                                                                            .orElseThrow())
+                                                                    .collect(
+                                                                            Collectors.joining(
+                                                                                    ", "))));
+                                }
+                            }));
+                    return AccessImage.EMPTY.with(edits);
+                });
     }
 
     /** Whether the copied ACLs may allow more than the source does. */
@@ -81,7 +116,9 @@ final class SourceAccess {
 
     private static Optional<String> name(ClientQuotaEntity entity, String type) {
         return entity.entries().containsKey(type)
-                ? Optional.of(Objects.requireNonNullElse(entity.entries().get(type), QuotaEntity.DEFAULT)) : Optional.empty();
+                ? Optional.of(
+                        Objects.requireNonNullElse(entity.entries().get(type), QuotaEntity.DEFAULT))
+                : Optional.empty();
     }
 
     private <T> Optional<T> offered(KafkaFuture<T> result, String what) {
@@ -90,7 +127,10 @@ final class SourceAccess {
             source.checkClusterId();
             return Optional.of(value);
         } catch (MlogException e) {
-            if (Stream.of(e.getSuppressed()).anyMatch(cause -> cause instanceof SecurityDisabledException || cause instanceof UnsupportedVersionException)) {
+            if (Stream.of(e.getSuppressed())
+                    .anyMatch(cause ->
+                            cause instanceof SecurityDisabledException
+                                    || cause instanceof UnsupportedVersionException)) {
                 return Optional.empty();
             }
             throw e;

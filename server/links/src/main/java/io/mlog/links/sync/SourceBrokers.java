@@ -53,16 +53,24 @@ public final class SourceBrokers implements Leaders, Coordinators {
     @Override
     public Collection<Integer> brokers() {
         // No broker would list the groups of such a partition.
-        if (cluster.availablePartitionsForTopic(InternalTopics.CONSUMER_OFFSETS).size() < partitions(InternalTopics.CONSUMER_OFFSETS)) {
-            throw new MlogException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "a partition of %s has no leader on the source".formatted(InternalTopics.CONSUMER_OFFSETS));
+        if (cluster.availablePartitionsForTopic(InternalTopics.CONSUMER_OFFSETS).size()
+                < partitions(InternalTopics.CONSUMER_OFFSETS)) {
+            throw new MlogException(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "a partition of %s has no leader on the source"
+                            .formatted(InternalTopics.CONSUMER_OFFSETS));
         }
         return cluster.nodes().stream().map(Node::id).toList();
     }
 
     @Override
     public int coordinatorOf(String group) {
-        var request = new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData().setKey(group));
-        var found = source.send(cluster.nodes().getFirst(), request, FindCoordinatorResponse.class).coordinators().getFirst();
+        var request =
+                new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData().setKey(group));
+        var found =
+                source.send(cluster.nodes().getFirst(), request, FindCoordinatorResponse.class)
+                        .coordinators()
+                        .getFirst();
         GroupOffsets.check(this, group, found.errorCode());
         return found.nodeId();
     }
@@ -70,24 +78,38 @@ public final class SourceBrokers implements Leaders, Coordinators {
     @Override
     public boolean fetchesInBatches(int broker) {
         // Kafka 2.8 rejects later versions of this request.
-        return batching.computeIfAbsent(broker, _ -> send(broker, new ApiVersionsRequest.Builder((short) 3), ApiVersionsResponse.class)
-                .apiVersion(ApiKeys.OFFSET_FETCH.id).maxVersion() >= OffsetFetchRequest.BATCH_MIN_VERSION);
+        return batching.computeIfAbsent(
+                broker,
+                _ ->
+                        send(
+                                                broker,
+                                                new ApiVersionsRequest.Builder((short) 3),
+                                                ApiVersionsResponse.class)
+                                        .apiVersion(ApiKeys.OFFSET_FETCH.id)
+                                        .maxVersion()
+                                >= OffsetFetchRequest.BATCH_MIN_VERSION);
     }
 
     @Override
-    public <R extends AbstractResponse> R send(int broker, AbstractRequest.Builder<?> request, Class<R> type) {
+    public <R extends AbstractResponse> R send(
+            int broker, AbstractRequest.Builder<?> request, Class<R> type) {
         return source.send(online(cluster.nodeById(broker), "broker " + broker), request, type);
     }
 
     @Override
-    public <R extends AbstractResponse> R send(TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
-        Node leader = cluster.leaderFor(new org.apache.kafka.common.TopicPartition(partition.topic(), partition.partition()));
+    public <R extends AbstractResponse> R send(
+            TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
+        Node leader =
+                cluster.leaderFor(
+                        new org.apache.kafka.common.TopicPartition(
+                                partition.topic(), partition.partition()));
         return source.send(online(leader, "the leader of " + partition), request, type);
     }
 
     private static Node online(@Nullable Node node, String role) {
         if (node == null || node.isEmpty()) {
-            throw new MlogException(ErrorCode.LEADER_NOT_AVAILABLE, role + " is offline on the source");
+            throw new MlogException(
+                    ErrorCode.LEADER_NOT_AVAILABLE, role + " is offline on the source");
         }
         return node;
     }

@@ -44,7 +44,10 @@ final class Cursor {
             cursor.name = fields[6];
             return cursor;
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST, "the cursor '%.100s' is invalid: send the cursor of the last response, or none".formatted(text));
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the cursor '%.100s' is invalid: send the cursor of the last response, or none"
+                            .formatted(text));
         }
     }
 
@@ -58,6 +61,7 @@ final class Cursor {
 
     @Override
     public String toString() {
-        return "%s %s %s %s %s %s %s".formatted(inGroups, partition, offset, end, waitedMs, patient, name);
+        return "%s %s %s %s %s %s %s"
+                .formatted(inGroups, partition, offset, end, waitedMs, patient, name);
     }
 }

@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one fetch, as offsets and checksums. A checksum covers what a consumer receives, and
- * does not depend on batching or compression. One thread.
+ * The records of one fetch, as offsets and checksums. A checksum covers what a consumer receives,
+ * and does not depend on batching or compression. One thread.
  */
 final class Page {
     static final long END = Long.MAX_VALUE;
@@ -46,7 +46,9 @@ final class Page {
     /** The offset after the last complete batch; -1 without one. */
     long endOffset() {
         long end = -1;
-        for (int each = 0; Leaders.hasBatch(bytes, each); each += BatchHeader.sizeBytes(bytes, each)) {
+        for (int each = 0;
+                Leaders.hasBatch(bytes, each);
+                each += BatchHeader.sizeBytes(bytes, each)) {
             end = lastOffset(each) + 1;
         }
         return end;
@@ -59,7 +61,10 @@ final class Page {
      */
     long skipIdentical(Page other, long to) {
         long records = 0;
-        while (isBeforeBatch() && other.isBeforeBatch() && lastOffset(at) < to && batch().equals(other.batch())) {
+        while (isBeforeBatch()
+                && other.isBeforeBatch()
+                && lastOffset(at) < to
+                && batch().equals(other.batch())) {
             records += BatchHeader.control(bytes, at) ? 0 : BatchHeader.recordCount(bytes, at);
             at += batch().remaining();
             other.at += other.batch().remaining();
@@ -71,7 +76,10 @@ final class Page {
     long nextOffset() {
         while (entries.isEmpty() && Leaders.hasBatch(bytes, at)) {
             try {
-                ByteBuffer batch = LegacyBatches.isLegacy(bytes, at) ? LegacyBatches.convert(batch(), unread, room) : batch();
+                ByteBuffer batch =
+                        LegacyBatches.isLegacy(bytes, at)
+                                ? LegacyBatches.convert(batch(), unread, room)
+                                : batch();
                 if (!batch.hasRemaining() || read(batch)) {
                     at += BatchHeader.sizeBytes(bytes, at);
                 }
@@ -89,12 +97,19 @@ final class Page {
 
     /** Returns whether the batch was read to its end. */
     private boolean read(ByteBuffer batch) {
-        try (RecordReader records = RecordReader.open(batch, 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
+        try (RecordReader records =
+                RecordReader.open(batch, 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
             records.skipTo(unread);
             while (records.hasNext() && entries.size() < RECORDS_AT_ONCE) {
                 LogRecord record = records.next();
-                entries.add(new Entry(record.offset(), checksum(batch, record), BatchHeader.control(batch, 0),
-                        record.key() != null && record.value() != null && !BatchHeader.transactional(batch, 0)));
+                entries.add(
+                        new Entry(
+                                record.offset(),
+                                checksum(batch, record),
+                                BatchHeader.control(batch, 0),
+                                record.key() != null
+                                        && record.value() != null
+                                        && !BatchHeader.transactional(batch, 0)));
                 unread = record.offset() + 1;
             }
             return !records.hasNext();
@@ -104,7 +119,11 @@ final class Page {
     private static long checksum(ByteBuffer batch, LogRecord record) {
         CRC32C crc = new CRC32C();
         add(crc, record.timestampMs());
-        add(crc, BatchHeader.transactional(batch, 0) ? BatchHeader.producerId(batch, 0) : BatchHeader.NO_PRODUCER_ID);
+        add(
+                crc,
+                BatchHeader.transactional(batch, 0)
+                        ? BatchHeader.producerId(batch, 0)
+                        : BatchHeader.NO_PRODUCER_ID);
         add(crc, record.key());
         add(crc, record.value());
         for (RecordHeader header : record.headers()) {
@@ -128,7 +147,9 @@ final class Page {
     }
 
     private boolean isBeforeBatch() {
-        return entries.isEmpty() && Leaders.hasBatch(bytes, at) && BatchHeader.baseOffset(bytes, at) >= unread;
+        return entries.isEmpty()
+                && Leaders.hasBatch(bytes, at)
+                && BatchHeader.baseOffset(bytes, at) >= unread;
     }
 
     private ByteBuffer batch() {
@@ -137,6 +158,8 @@ final class Page {
 
     /** The old formats begin with the offset of their last message. */
     private long lastOffset(int position) {
-        return LegacyBatches.isLegacy(bytes, position) ? BatchHeader.baseOffset(bytes, position) : BatchHeader.lastOffset(bytes, position);
+        return LegacyBatches.isLegacy(bytes, position)
+                ? BatchHeader.baseOffset(bytes, position)
+                : BatchHeader.lastOffset(bytes, position);
     }
 }

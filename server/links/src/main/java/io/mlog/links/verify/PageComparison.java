@@ -9,7 +9,10 @@ import java.util.Optional;
  * @param compacted the records that only one cluster has, where compaction explains that
  */
 record PageComparison(long records, long compacted, Optional<String> difference) {
-    /** Compares the offsets below {@code to}. Each cluster compacts at its own times, but nothing can have replaced the record at {@code newest}. */
+    /**
+     * Compares the offsets below {@code to}. Each cluster compacts at its own times, but nothing
+     * can have replaced the record at {@code newest}.
+     */
     static PageComparison of(Page source, Page local, long to, boolean compacts, long newest) {
         long records = 0;
         long compacted = 0;
@@ -32,7 +35,11 @@ record PageComparison(long records, long compacted, Optional<String> difference)
             } else if (compacts && !(there < here && there == newest && first.lasting())) {
                 compacted += count;
             } else {
-                difference = "only %s has the record at offset %d".formatted(there < here ? "the source" : "this cluster", first.offset());
+                difference =
+                        "only %s has the record at offset %d"
+                                .formatted(
+                                        there < here ? "the source" : "this cluster",
+                                        first.offset());
             }
         }
         return new PageComparison(records, compacted, Optional.ofNullable(difference));

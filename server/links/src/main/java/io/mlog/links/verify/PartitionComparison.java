@@ -17,8 +17,14 @@ import java.util.OptionalLong;
  * @param cutoverOffset empty while the partition follows the source
  * @param sourceIsRetired whether a record after the cutover offset on the source is a difference
  */
-record PartitionComparison(TopicPartition partition, Leaders source, Leaders local, MemoryBudget memory,
-        boolean compacts, OptionalLong cutoverOffset, boolean sourceIsRetired) {
+record PartitionComparison(
+        TopicPartition partition,
+        Leaders source,
+        Leaders local,
+        MemoryBudget memory,
+        boolean compacts,
+        OptionalLong cutoverOffset,
+        boolean sourceIsRetired) {
     private static final long MEMORY_WAIT_MS = 2_000;
     private static final PageComparison NOTHING = new PageComparison(0, 0, Optional.empty());
 
@@ -33,7 +39,9 @@ record PartitionComparison(TopicPartition partition, Leaders source, Leaders loc
         if (cursor.end == Cursor.UNKNOWN) {
             long sourceEnd = source.highWatermark(partition);
             if (sourceEnd < localEnd) {
-                throw new BehindException("the source ends at offset %d, but this cluster has copied up to %d".formatted(sourceEnd, localEnd));
+                throw new BehindException(
+                        "the source ends at offset %d, but this cluster has copied up to %d"
+                                .formatted(sourceEnd, localEnd));
             }
             cursor.end = cutoverOffset.isPresent() && !sourceIsRetired ? localEnd : sourceEnd;
         }
@@ -41,9 +49,16 @@ record PartitionComparison(TopicPartition partition, Leaders source, Leaders loc
         long localStart = local.logStartOffset(partition);
         long sourceStart = source.logStartOffset(partition);
         // After a cutover, this cluster applies its own retention.
-        cursor.offset = Math.max(cursor.offset, Math.max(sourceStart, cutoverOffset.isPresent() ? Math.min(localStart, localEnd) : 0));
+        cursor.offset =
+                Math.max(
+                        cursor.offset,
+                        Math.max(
+                                sourceStart,
+                                cutoverOffset.isPresent() ? Math.min(localStart, localEnd) : 0));
         if (cursor.offset >= localEnd && localEnd < cursor.end && cutoverOffset.isEmpty()) {
-            throw new BehindException("the source ends at offset %d, but this cluster has copied only up to %d".formatted(cursor.end, localEnd));
+            throw new BehindException(
+                    "the source ends at offset %d, but this cluster has copied only up to %d"
+                            .formatted(cursor.end, localEnd));
         }
         return cursor.offset >= cursor.end ? NOTHING : compare(cursor, localStart, localEnd);
     }
@@ -58,9 +73,18 @@ record PartitionComparison(TopicPartition partition, Leaders source, Leaders loc
             if (from >= localEnd) {
                 result = lateWrite(there);
             } else {
-                Page here = from < localStart ? new Page(ByteBuffer.allocate(0), from, work) : fetch(local, from, pages, work);
+                Page here =
+                        from < localStart
+                                ? new Page(ByteBuffer.allocate(0), from, work)
+                                : fetch(local, from, pages, work);
                 to = Math.min(to, Math.min(localEnd, Math.max(localStart, here.endOffset())));
-                result = PageComparison.of(there, here, to, compacts, cutoverOffset.isEmpty() ? localEnd - 1 : Cursor.UNKNOWN);
+                result =
+                        PageComparison.of(
+                                there,
+                                here,
+                                to,
+                                compacts,
+                                cutoverOffset.isEmpty() ? localEnd - 1 : Cursor.UNKNOWN);
             }
             cursor.offset = to;
             return result;
@@ -72,7 +96,12 @@ record PartitionComparison(TopicPartition partition, Leaders source, Leaders loc
         while (there.nextOffset() != Page.END) {
             Page.Entry late = there.take();
             if (!late.marker()) {
-                return new PageComparison(0, 0, Optional.of("the record at offset %d was written to the source after the cutover, and was not copied".formatted(late.offset())));
+                return new PageComparison(
+                        0,
+                        0,
+                        Optional.of(
+                                "the record at offset %d was written to the source after the cutover, and was not copied"
+                                        .formatted(late.offset())));
             }
         }
         return NOTHING;
@@ -81,7 +110,9 @@ record PartitionComparison(TopicPartition partition, Leaders source, Leaders loc
     private Page fetch(Leaders cluster, long offset, Room pages, Room work) {
         Page page = new Page(cluster.batches(partition, offset, pages), offset, work);
         if (page.endOffset() <= offset) {
-            throw new MlogException(ErrorCode.OFFSET_NOT_AVAILABLE, "%s returns no records at offset %d".formatted(cluster, offset));
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "%s returns no records at offset %d".formatted(cluster, offset));
         }
         return page;
     }

@@ -1,6 +1,5 @@
 package io.mlog.links.verify;
 
-import java.util.NavigableSet;
 import io.mlog.core.links.SourceTopic;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
@@ -19,6 +18,7 @@ import io.mlog.protocol.VerifyLink;
 import io.mlog.services.BrokerService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -53,7 +53,12 @@ final class TopicsStep {
     private long records;
     private long compacted;
 
-    TopicsStep(FeatureContext context, BrokerService broker, Link link, SourceBrokers source, Cursor cursor) {
+    TopicsStep(
+            FeatureContext context,
+            BrokerService broker,
+            Link link,
+            SourceBrokers source,
+            Cursor cursor) {
         this.context = context;
         this.broker = broker;
         this.image = context.log().image();
@@ -64,10 +69,21 @@ final class TopicsStep {
 
     /** The topics that the link has, or should have. */
     NavigableSet<String> topics(Predicate<String> selected) {
-        Stream<String> linked = image.links().topicsOf(link.name()).stream().flatMap(topic -> image.topic(topic.id()).stream()).map(TopicImage::name);
-        Stream<String> expected = source.topics().stream().filter(new TopicFilter(link.include(), link.exclude()))
-                .filter(name -> !SourceTopic.isInternal(name) && !image.links().deletedTopics().containsKey(source.topicId(name)));
-        return Stream.concat(linked, expected).filter(selected).collect(Collectors.toCollection(TreeSet::new));
+        Stream<String> linked =
+                image.links().topicsOf(link.name()).stream()
+                        .flatMap(topic -> image.topic(topic.id()).stream())
+                        .map(TopicImage::name);
+        Stream<String> expected =
+                source.topics().stream()
+                        .filter(new TopicFilter(link.include(), link.exclude()))
+                        .filter(name ->
+                                !SourceTopic.isInternal(name)
+                                        && !image.links()
+                                                .deletedTopics()
+                                                .containsKey(source.topicId(name)));
+        return Stream.concat(linked, expected)
+                .filter(selected)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     VerifyLink.Response run(NavigableSet<String> topics) {
@@ -81,8 +97,17 @@ final class TopicsStep {
             } else if (!advance(topic)) {
                 break; // The next step has new metadata.
             }
-        } while (!cursor.inGroups && msSince(startNanos) < STEP_MS && differences.size() + notes.size() < MAX_SENTENCES);
-        return new VerifyLink.Response(partitions, records, compacted, 0, differences, notes, Optional.of(cursor.toString()));
+        } while (!cursor.inGroups
+                && msSince(startNanos) < STEP_MS
+                && differences.size() + notes.size() < MAX_SENTENCES);
+        return new VerifyLink.Response(
+                partitions,
+                records,
+                compacted,
+                0,
+                differences,
+                notes,
+                Optional.of(cursor.toString()));
     }
 
     /** Returns false after a wait. */
@@ -93,17 +118,29 @@ final class TopicsStep {
             if (topic == null && !link.paused() && waits(System.nanoTime())) {
                 return false;
             }
-            differences.add("Topic %s exists on the source, but the link has not copied it.".formatted(name));
+            differences.add(
+                    "Topic %s exists on the source, but the link has not copied it."
+                            .formatted(name));
         } else if (linked.failedOver()) {
-            notes.add("Topic %s was not compared, because the clusters diverged at its failover.".formatted(name));
+            notes.add(
+                    "Topic %s was not compared, because the clusters diverged at its failover."
+                            .formatted(name));
         } else if (!source.topicId(name).equals(topic.id())) {
             boolean recreated = source.topics().contains(name);
-            (recreated || linked.state() == LinkState.FOLLOWING ? differences : notes).add("Topic %s %s.".formatted(name,
-                    recreated ? "was recreated on the source" : "does not exist on the source, or is hidden from the link's user"));
+            (recreated || linked.state() == LinkState.FOLLOWING ? differences : notes)
+                    .add(
+                            "Topic %s %s."
+                                    .formatted(
+                                            name,
+                                            recreated
+                                                    ? "was recreated on the source"
+                                                    : "does not exist on the source, or is hidden from the link's user"));
         } else if (cursor.partition < source.partitions(name)) {
             return advance(topic, linked, new TopicPartition(name, cursor.partition));
         } else if (linked.state() == LinkState.FENCED) {
-            notes.add("Topic %s was compared only up to its cutover, not with the records of its rollback.".formatted(name));
+            notes.add(
+                    "Topic %s was compared only up to its cutover, not with the records of its rollback."
+                            .formatted(name));
         }
         cursor.moveTo(name + " ", 0); // A space sorts before every character of a topic name.
         return true;
@@ -116,11 +153,22 @@ final class TopicsStep {
         Optional<String> difference;
         try {
             if (partition.partition() >= topic.partitions().size()) {
-                throw new PartitionComparison.BehindException("the partition exists only on the source");
+                throw new PartitionComparison.BehindException(
+                        "the partition exists only on the source");
             }
-            PageComparison page = new PartitionComparison(partition, source, new LocalLeaders(context), context.memory(), compacts(topic),
-                    following ? OptionalLong.empty() : OptionalLong.of(linked.cutoverOffset(partition.partition())),
-                    linked.state() == LinkState.PROMOTED).next(cursor);
+            PageComparison page =
+                    new PartitionComparison(
+                                    partition,
+                                    source,
+                                    new LocalLeaders(context),
+                                    context.memory(),
+                                    compacts(topic),
+                                    following
+                                            ? OptionalLong.empty()
+                                            : OptionalLong.of(
+                                                    linked.cutoverOffset(partition.partition())),
+                                    linked.state() == LinkState.PROMOTED)
+                            .next(cursor);
             records += page.records();
             compacted += page.compacted();
             difference = page.difference();
@@ -133,10 +181,14 @@ final class TopicsStep {
             if (!link.paused() && stop == null && waits(attemptNanos)) {
                 return false;
             }
-            difference = Optional.of(e.getMessage() + (link.paused() ? ", and the link is paused" : ""));
+            difference =
+                    Optional.of(e.getMessage() + (link.paused() ? ", and the link is paused" : ""));
         } catch (MlogException e) {
             boolean unreachable = e.code() == ErrorCode.BROKER_NOT_AVAILABLE;
-            boolean temporary = unreachable || e.code().retriable() || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE;
+            boolean temporary =
+                    unreachable
+                            || e.code().retriable()
+                            || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE;
             if (temporary && waits(attemptNanos)) {
                 return false;
             }
@@ -145,7 +197,10 @@ final class TopicsStep {
             }
             difference = Optional.of("the comparison failed, because " + e.reason());
         }
-        difference.or(() -> Optional.ofNullable(stop).map(_ -> "the link has stopped copying; mlog why shows the cause"))
+        difference
+                .or(() ->
+                        Optional.ofNullable(stop)
+                                .map(_ -> "the link has stopped copying; mlog why shows the cause"))
                 .ifPresent(text -> differences.add("%s: %s.".formatted(partition, text)));
         partitions++;
         cursor.moveTo(topic.name(), cursor.partition + 1);
@@ -153,7 +208,10 @@ final class TopicsStep {
     }
 
     private boolean compacts(TopicImage topic) {
-        return broker.topicConfigs(topic).stream().anyMatch(config -> config.name().equals(TopicConfigs.CLEANUP_POLICY) && String.valueOf(config.value()).contains("compact"));
+        return broker.topicConfigs(topic).stream()
+                .anyMatch(config ->
+                        config.name().equals(TopicConfigs.CLEANUP_POLICY)
+                                && String.valueOf(config.value()).contains("compact"));
     }
 
     private boolean waits(long attemptNanos) {

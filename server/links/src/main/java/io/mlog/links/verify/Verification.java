@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.NavigableSet;
 
 /** Serves the steps of {@code mlog link verify}: first the records, and then the groups. Blocks. */
-public record Verification(FeatureContext context, BrokerService broker, Sources sources, GroupSync groups) {
+public record Verification(
+        FeatureContext context, BrokerService broker, Sources sources, GroupSync groups) {
     public VerifyLink.Response verify(VerifyLink.Request request) {
         Link link = context.log().image().links().existing(request.link());
         TopicFilter selected = new TopicFilter(request.topics(), List.of());
@@ -22,13 +23,28 @@ public record Verification(FeatureContext context, BrokerService broker, Sources
         if (cursor.inGroups) {
             GroupSync.Comparison compared = groups.compare(link, selected, cursor.name);
             compared.next().ifPresent(group -> cursor.moveTo(group, 0));
-            return new VerifyLink.Response(0, 0, 0, compared.groups(), compared.differences(), compared.notes(), compared.next().map(_ -> cursor.toString()));
+            return new VerifyLink.Response(
+                    0,
+                    0,
+                    0,
+                    compared.groups(),
+                    compared.differences(),
+                    compared.notes(),
+                    compared.next().map(_ -> cursor.toString()));
         }
-        TopicsStep step = new TopicsStep(context, broker, link, new SourceBrokers(sources.of(link)), cursor);
+        TopicsStep step =
+                new TopicsStep(context, broker, link, new SourceBrokers(sources.of(link)), cursor);
         NavigableSet<String> topics = step.topics(selected);
         if (topics.isEmpty()) {
-            throw new MlogException(ErrorCode.INVALID_REQUEST, "link %1$s has no topic%2$s: mlog link describe %1$s lists its topics"
-                    .formatted(link.name(), request.topics().isEmpty() ? "" : " that matches " + String.join(" or ", request.topics())));
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "link %1$s has no topic%2$s: mlog link describe %1$s lists its topics"
+                            .formatted(
+                                    link.name(),
+                                    request.topics().isEmpty()
+                                            ? ""
+                                            : " that matches "
+                                                    + String.join(" or ", request.topics())));
         }
         return step.run(topics);
     }

@@ -26,18 +26,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LegacyBatchesTest {
     @ParameterizedTest
-    @CsvSource({"0, none", "0, gzip", "0, snappy", "0, lz4", "1, none", "1, gzip", "1, snappy", "1, lz4"})
+    @CsvSource({
+        "0, none",
+        "0, gzip",
+        "0, snappy",
+        "0, lz4",
+        "1, none",
+        "1, gzip",
+        "1, snappy",
+        "1, lz4"
+    })
     void convertedRecordsAreThoseThatKafkasConsumerReads(byte magic, String codec) {
-        for (TimestampType type : List.of(TimestampType.CREATE_TIME, TimestampType.LOG_APPEND_TIME)) {
+        for (TimestampType type :
+                List.of(TimestampType.CREATE_TIME, TimestampType.LOG_APPEND_TIME)) {
             ByteBuffer old = messages(magic, codec, type, 10);
             List<String> expected = read(old);
 
-            assertThat(read(LegacyBatches.convert(old.duplicate(), 21, Room.UNSHARED))).isEqualTo(expected.subList(1, 3));
+            assertThat(read(LegacyBatches.convert(old.duplicate(), 21, Room.UNSHARED)))
+                    .isEqualTo(expected.subList(1, 3));
             ByteBuffer converted = LegacyBatches.convert(old, 0, Room.UNSHARED);
 
             assertThat(read(converted)).isEqualTo(expected);
             assertThat(BatchCheck.whole(converted, 0).isWhole()).isTrue();
-            assertThat(BatchHeader.codecId(converted, 0)).isEqualTo(CompressionType.forName(codec).id);
+            assertThat(BatchHeader.codecId(converted, 0))
+                    .isEqualTo(CompressionType.forName(codec).id);
             assertThat(old.remaining()).isZero();
         }
     }
@@ -48,7 +60,9 @@ class LegacyBatchesTest {
         old.put(old.limit() - 1, (byte) 1);
 
         assertThatThrownBy(() -> LegacyBatches.convert(old, 0, Room.UNSHARED))
-                .isInstanceOfSatisfying(MlogException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT_MESSAGE));
+                .isInstanceOfSatisfying(
+                        MlogException.class,
+                        e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT_MESSAGE));
     }
 
     @Test
@@ -57,13 +71,23 @@ class LegacyBatchesTest {
 
         try (WorkMemory room = new WorkMemory(new MemoryBudget(8 << 20), 0)) {
             assertThatThrownBy(() -> LegacyBatches.convert(old, 0, room))
-                    .isInstanceOfSatisfying(MlogException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE));
+                    .isInstanceOfSatisfying(
+                            MlogException.class,
+                            e -> assertThat(e.code()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE));
         }
     }
 
     /** Three messages with a hole between them, outside the heap. */
-    private static ByteBuffer messages(byte magic, String codec, TimestampType type, int valueBytes) {
-        MemoryRecordsBuilder builder = MemoryRecords.builder(ByteBuffer.allocate(1024), magic, Compression.of(codec).build(), type, 20, 777);
+    private static ByteBuffer messages(
+            byte magic, String codec, TimestampType type, int valueBytes) {
+        MemoryRecordsBuilder builder =
+                MemoryRecords.builder(
+                        ByteBuffer.allocate(1024),
+                        magic,
+                        Compression.of(codec).build(),
+                        type,
+                        20,
+                        777);
         builder.appendWithOffset(20, 300, new byte[] {1}, null);
         builder.appendWithOffset(21, 100, null, new byte[] {2});
         builder.appendWithOffset(27, 200, new byte[] {3}, new byte[valueBytes]);
@@ -74,8 +98,13 @@ class LegacyBatchesTest {
     private static List<String> read(ByteBuffer batches) {
         List<String> records = new ArrayList<>();
         for (var record : MemoryRecords.readableRecords(batches.duplicate()).records()) {
-            records.add("%d %d %s %s".formatted(record.offset(), record.timestamp(),
-                    Arrays.toString(Utils.toNullableArray(record.key())), Arrays.toString(Utils.toNullableArray(record.value()))));
+            records.add(
+                    "%d %d %s %s"
+                            .formatted(
+                                    record.offset(),
+                                    record.timestamp(),
+                                    Arrays.toString(Utils.toNullableArray(record.key())),
+                                    Arrays.toString(Utils.toNullableArray(record.value()))));
         }
         return records;
     }

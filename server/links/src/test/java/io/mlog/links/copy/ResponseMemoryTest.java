@@ -18,8 +18,13 @@ class ResponseMemoryTest {
     @Test
     void aFetcherWaitsForABufferInsteadOfExceedingTheBudget() throws Exception {
         memory.tryAllocate(1 << 20);
-        Thread other = Thread.ofPlatform().start(() -> new ResponseMemory(buffers, budget).tryAllocate(1 << 20));
-        Await.until(Duration.ofMinutes(1), "the other fetcher to wait", () -> other.getState() == Thread.State.WAITING);
+        Thread other =
+                Thread.ofPlatform()
+                        .start(() -> new ResponseMemory(buffers, budget).tryAllocate(1 << 20));
+        Await.until(
+                Duration.ofMinutes(1),
+                "the other fetcher to wait",
+                () -> other.getState() == Thread.State.WAITING);
 
         memory.releaseAll();
         other.join();
@@ -48,7 +53,8 @@ class ResponseMemoryTest {
 
     @Test
     void aResponseBeyondTheBudgetIsRejectedBeforeItIsAllocated() {
-        assertThatThrownBy(() -> memory.tryAllocate(Integer.MAX_VALUE)).hasMessageContaining("MLOG_HEAP");
+        assertThatThrownBy(() -> memory.tryAllocate(Integer.MAX_VALUE))
+                .hasMessageContaining("MLOG_HEAP");
         assertThat(memory.shortage()).isPresent();
     }
 }

@@ -27,11 +27,27 @@ class FailoverLossTest {
     @Test
     void anUnknownEndIsNotReportedAsNoLoss() {
         assertThat(losses(-1, -1)).contains("unknown for orders-0");
-        assertThat(Failover.losses("old", List.of(ORDERS), Map.of()).toString()).contains("unknown for orders-0");
+        assertThat(Failover.losses("old", List.of(ORDERS), Map.of()).toString())
+                .contains("unknown for orders-0");
     }
 
     private static String losses(long sourceEnd, long ageMs) {
-        Partition copied = new Partition("orders", 0, 1, 0, 100, 100, 100, sourceEnd, ageMs, 0, 0, -1, -1, Optional.empty());
+        Partition copied =
+                new Partition(
+                        "orders",
+                        0,
+                        1,
+                        0,
+                        100,
+                        100,
+                        100,
+                        sourceEnd,
+                        ageMs,
+                        0,
+                        0,
+                        -1,
+                        -1,
+                        Optional.empty());
         return Failover.losses("old", List.of(ORDERS), Map.of(ORDERS, copied)).toString();
     }
 }

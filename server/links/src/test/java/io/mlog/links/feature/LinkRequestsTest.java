@@ -1,5 +1,7 @@
 package io.mlog.links.feature;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeLinks;
@@ -10,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Repeated requests and a full queue. */
 final class LinkRequestsTest {
@@ -34,13 +35,18 @@ final class LinkRequestsTest {
 
     @Test
     void aFullQueueIsARetriableError() {
-        LinkRequests requests = requests(_ -> {
-            throw new RejectedExecutionException();
-        });
-        assertThat(describe(requests, "old").exceptionNow()).isInstanceOfSatisfying(MlogException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY));
+        LinkRequests requests =
+                requests(_ -> {
+                    throw new RejectedExecutionException();
+                });
+        assertThat(describe(requests, "old").exceptionNow())
+                .isInstanceOfSatisfying(
+                        MlogException.class,
+                        e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY));
     }
 
-    private static CompletableFuture<DescribeLinks.Response> describe(LinkRequests requests, String name) {
+    private static CompletableFuture<DescribeLinks.Response> describe(
+            LinkRequests requests, String name) {
         return requests.serve(new DescribeLinks.Request(Optional.of(name)));
     }
 

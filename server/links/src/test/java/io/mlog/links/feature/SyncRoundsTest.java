@@ -1,8 +1,10 @@
 package io.mlog.links.feature;
 
-import io.mlog.links.LinkTask;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinksImage;
+import io.mlog.links.LinkTask;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.util.ArrayList;
@@ -10,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The controller's rounds, on an executor that the test drives. */
 final class SyncRoundsTest {
@@ -21,11 +22,12 @@ final class SyncRoundsTest {
 
     @Test
     void aFailureSkipsNoOtherTaskAndLastsUntilARoundSucceeds() {
-        SyncRounds rounds = rounds(_ -> {
-            if (ran.isEmpty()) {
-                throw new MlogException(ErrorCode.POLICY_VIOLATION, "denied");
-            }
-        });
+        SyncRounds rounds =
+                rounds(_ -> {
+                    if (ran.isEmpty()) {
+                        throw new MlogException(ErrorCode.POLICY_VIOLATION, "denied");
+                    }
+                });
         run(rounds);
         assertThat(ran).containsExactly("old");
         assertThat(rounds.failure("old")).contains("denied");
@@ -67,10 +69,24 @@ final class SyncRoundsTest {
     }
 
     private SyncRounds rounds(LinkTask first) {
-        return new SyncRounds(() -> new LinksImage(links, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0), () -> controller, queued::add, List.of(first, link -> ran.add(link.name())));
+        return new SyncRounds(
+                () -> new LinksImage(links, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0),
+                () -> controller,
+                queued::add,
+                List.of(first, link -> ran.add(link.name())));
     }
 
     private static Link link(String name) {
-        return new Link(name, "source", false, List.of(), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false);
+        return new Link(
+                name,
+                "source",
+                false,
+                List.of(),
+                Map.of(),
+                Link.Secrets.NONE,
+                List.of(),
+                List.of(),
+                Link.UNLIMITED,
+                false);
     }
 }

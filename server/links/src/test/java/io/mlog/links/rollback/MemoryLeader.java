@@ -31,7 +31,10 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
-/** The leader of one partition, which checks sequences as Kafka does and returns three batches for a fetch. */
+/**
+ * The leader of one partition, which checks sequences as Kafka does and returns three batches for a
+ * fetch.
+ */
 final class MemoryLeader implements Leaders {
     private final TreeMap<Long, ByteBuffer> byLastOffset = new TreeMap<>();
     private final TreeMap<Long, AbortedTransaction> abortedByMarker = new TreeMap<>();
@@ -52,7 +55,8 @@ final class MemoryLeader implements Leaders {
         builder.transactional();
         long first = append(builder.build());
         if (!commit) {
-            abortedByMarker.put(end, new AbortedTransaction().setProducerId(7).setFirstOffset(first));
+            abortedByMarker.put(
+                    end, new AbortedTransaction().setProducerId(7).setFirstOffset(first));
         }
         marker(7, commit);
     }
@@ -61,7 +65,11 @@ final class MemoryLeader implements Leaders {
         RecordBatchBuilder builder = new RecordBatchBuilder(100, 1 << 20);
         builder.reset(Codec.GZIP);
         for (String value : values) {
-            builder.append(1000 + end + builder.count(), null, UTF_8.encode(value), List.of(new RecordHeader("h", null)));
+            builder.append(
+                    1000 + end + builder.count(),
+                    null,
+                    UTF_8.encode(value),
+                    List.of(new RecordHeader("h", null)));
         }
         return builder;
     }
@@ -88,14 +96,21 @@ final class MemoryLeader implements Leaders {
         List<String> all = new ArrayList<>();
         for (ByteBuffer batch : byLastOffset.values()) {
             if (!BatchHeader.control(batch, 0)) {
-                RecordReader.open(batch, 0, 1 << 20).forEachRemaining(record -> all.add(record.offset() + "=" + UTF_8.decode(Objects.requireNonNull(record.value()))));
+                RecordReader.open(batch, 0, 1 << 20)
+                        .forEachRemaining(record ->
+                                all.add(
+                                        record.offset()
+                                                + "="
+                                                + UTF_8.decode(
+                                                        Objects.requireNonNull(record.value()))));
             }
         }
         return all;
     }
 
     @Override
-    public <R extends AbstractResponse> R send(TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
+    public <R extends AbstractResponse> R send(
+            TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
         fault.run();
         if (request instanceof WriteTxnMarkersRequest.Builder markers) {
             for (var marker : markers.data.markers()) {
@@ -104,29 +119,47 @@ final class MemoryLeader implements Leaders {
             }
             return type.cast(new WriteTxnMarkersResponse(Map.of()));
         }
-        var sent = ((ProduceRequest) request.build()).data().topicData().iterator().next().partitionData().getFirst();
+        var sent =
+                ((ProduceRequest) request.build())
+                        .data()
+                        .topicData()
+                        .iterator()
+                        .next()
+                        .partitionData()
+                        .getFirst();
         ByteBuffer batch = ((MemoryRecords) sent.records()).buffer();
         var result = new ProduceResponseData.PartitionProduceResponse();
-        if (BatchHeader.baseSequence(batch, 0) == nextSequences.getOrDefault(BatchHeader.producerId(batch, 0), 0)) {
-            nextSequences.merge(BatchHeader.producerId(batch, 0), BatchHeader.recordCount(batch, 0), Integer::sum);
+        if (BatchHeader.baseSequence(batch, 0)
+                == nextSequences.getOrDefault(BatchHeader.producerId(batch, 0), 0)) {
+            nextSequences.merge(
+                    BatchHeader.producerId(batch, 0),
+                    BatchHeader.recordCount(batch, 0),
+                    Integer::sum);
             result.setBaseOffset(append(batch));
         } else {
             result.setErrorCode(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
         }
         fault.run();
         ProduceResponseData response = new ProduceResponseData();
-        response.responses().add(new ProduceResponseData.TopicProduceResponse().setPartitionResponses(List.of(result)));
+        response.responses()
+                .add(
+                        new ProduceResponseData.TopicProduceResponse()
+                                .setPartitionResponses(List.of(result)));
         return type.cast(new ProduceResponse(response));
     }
 
     @Override
-    public PartitionData fetch(TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
+    public PartitionData fetch(
+            TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
         if (offset < start || offset > end) {
             throw new AssertionError("offset " + offset + " is out of range");
         }
         ByteBuffer bytes = ByteBuffer.allocate(10_000);
-        byLastOffset.tailMap(offset).values().stream().limit(3).forEach(batch -> bytes.put(batch.duplicate()));
-        return new PartitionData().setRecords(MemoryRecords.readableRecords(bytes.flip()))
+        byLastOffset.tailMap(offset).values().stream()
+                .limit(3)
+                .forEach(batch -> bytes.put(batch.duplicate()));
+        return new PartitionData()
+                .setRecords(MemoryRecords.readableRecords(bytes.flip()))
                 .setAbortedTransactions(List.copyOf(abortedByMarker.tailMap(offset).values()));
     }
 

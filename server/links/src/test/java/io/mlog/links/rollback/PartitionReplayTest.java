@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionReplayTest {
-    private static final List<String> COMMITTED = List.of("0=old", "1=a", "2=b", "3=c", "4=d", "9=e", "14=f", "15=g");
+    private static final List<String> COMMITTED =
+            List.of("0=old", "1=a", "2=b", "3=c", "4=d", "9=e", "14=f", "15=g");
 
     private final MemoryLeader local = new MemoryLeader();
     private MemoryLeader kafka = kafkaAtTheCutover();
@@ -44,15 +45,19 @@ class PartitionReplayTest {
     void continuesAfterAFailureAtAnyPoint(boolean onAnotherController) {
         for (int point = 1, points = points(); point <= points; point++) {
             kafka = kafkaAtTheCutover();
-            at(point, () -> {
-                throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "disconnected");
-            });
+            at(
+                    point,
+                    () -> {
+                        throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "disconnected");
+                    });
             PartitionReplay first = replay();
             assertThatThrownBy(() -> attempt(first)).hasMessageContaining("disconnected");
             attempt(onAnotherController ? replay() : first);
             assertThat(kafka.records()).as("point %d", point).isEqualTo(COMMITTED);
             assertThat(kafka.end).isEqualTo(17);
-            assertThat(kafka.nextSequences).as("one producer, so that Kafka discards a delayed batch").hasSize(1);
+            assertThat(kafka.nextSequences)
+                    .as("one producer, so that Kafka discards a delayed batch")
+                    .hasSize(1);
         }
     }
 
@@ -63,7 +68,8 @@ class PartitionReplayTest {
             at(point, () -> kafka.write("foreign"));
             assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("instead of");
             long end = kafka.end;
-            assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("another write has taken offset");
+            assertThatThrownBy(() -> attempt(replay()))
+                    .hasMessageContaining("another write has taken offset");
             assertThat(kafka.end).isEqualTo(end);
         }
     }
@@ -78,7 +84,8 @@ class PartitionReplayTest {
     void theRecordsOfAnotherClustersRollbackAreAConflict() {
         MemoryLeader clone = new MemoryLeader();
         clone.write("old", "a", "other");
-        new PartitionReplay(clone, new TopicPartition("t", 0), 1, () -> {}).write(kafka, 3, 1000, Room.UNSHARED);
+        new PartitionReplay(clone, new TopicPartition("t", 0), 1, () -> {})
+                .write(kafka, 3, 1000, Room.UNSHARED);
         assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 2 of t-0");
     }
 
@@ -94,10 +101,12 @@ class PartitionReplayTest {
         attempt(replay());
         local.remove(14);
         kafka.remove(1);
-        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED)).hasMessageContaining("offset 1 ");
+        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED))
+                .hasMessageContaining("offset 1 ");
         attempt(replay());
         kafka.start = 5;
-        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED)).hasMessageContaining("offset 1 ");
+        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED))
+                .hasMessageContaining("offset 1 ");
         attempt(replay());
         assertThat(kafka.end).isEqualTo(17);
     }
@@ -109,14 +118,16 @@ class PartitionReplayTest {
         kafka = kafkaAtTheCutover();
         attempt(replay);
         assertThat(kafka.records()).isEqualTo(COMMITTED);
-        assertThatThrownBy(() -> replay.begin(0)).hasMessageContaining("the source has lost records");
+        assertThatThrownBy(() -> replay.begin(0))
+                .hasMessageContaining("the source has lost records");
     }
 
     @Test
     void theGapOfARestoreIsNotFilled() {
         local.end += ProducerStates.DISTANT_OFFSETS;
         local.write("restored");
-        assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("Kafka cannot skip that many offsets");
+        assertThatThrownBy(() -> attempt(replay()))
+                .hasMessageContaining("Kafka cannot skip that many offsets");
         assertThat(kafka.end).isLessThan(18);
     }
 
@@ -136,11 +147,12 @@ class PartitionReplayTest {
 
     private void at(int point, Runnable fault) {
         AtomicInteger count = new AtomicInteger();
-        kafka.fault = () -> {
-            if (count.incrementAndGet() == point) {
-                fault.run();
-            }
-        };
+        kafka.fault =
+                () -> {
+                    if (count.incrementAndGet() == point) {
+                        fault.run();
+                    }
+                };
     }
 
     private PartitionReplay replay() {

@@ -29,7 +29,8 @@ final class LinkKeysTest {
     void theFirstClusterKeyEncryptsAndAnyDecrypts() {
         String encrypted = keys("old", "new").encrypt(SECRETS);
 
-        assertThat(new String(Base64.getDecoder().decode(encrypted), UTF_8)).doesNotContain("hunter2");
+        assertThat(new String(Base64.getDecoder().decode(encrypted), UTF_8))
+                .doesNotContain("hunter2");
         assertThat(keys("old").encrypt(SECRETS)).isNotEqualTo(encrypted);
         assertThat(keys("new", "old").decrypt(encrypted)).contains(SECRETS);
         assertThat(keys("new", "old").usesEarlierKey(encrypted)).isTrue();
@@ -44,7 +45,8 @@ final class LinkKeysTest {
         String first = keys().encrypt(SECRETS);
         String second = keys().encrypt(SECRETS);
 
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
         assertThat(keys().decrypt(first)).contains(SECRETS);
         assertThat(keys("added later").decrypt(second)).contains(SECRETS);
         Files.delete(file);

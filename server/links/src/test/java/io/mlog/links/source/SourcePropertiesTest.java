@@ -21,7 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SourcePropertiesTest {
     static Map<String, String> sasl(String password) {
-        return new HashMap<>(Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", "sasl.username", "link", "sasl.password", password));
+        return new HashMap<>(
+                Map.of(
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        "PLAIN",
+                        "sasl.username",
+                        "link",
+                        "sasl.password",
+                        password));
     }
 
     @ParameterizedTest
@@ -43,21 +52,31 @@ final class SourcePropertiesTest {
         values.put("security.protocol", "SASL_SSL");
         values.put(name, value);
 
-        assertThatThrownBy(() -> new SourceProperties(values)).hasMessageContaining(reason).hasMessageNotContaining("hunter2");
+        assertThatThrownBy(() -> new SourceProperties(values))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
     }
 
     @Test
     void theSystemsCasAreTrustedOnlyIfTheLinkHasNone() throws Exception {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init((KeyStore) null);
-        List<X509Certificate> system = List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers());
-        Map<String, String> own = Map.of("security.protocol", "SSL", SourceProperties.TRUSTED, Pem.of(system.subList(0, 1)));
+        List<X509Certificate> system =
+                List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers());
+        Map<String, String> own =
+                Map.of(
+                        "security.protocol",
+                        "SSL",
+                        SourceProperties.TRUSTED,
+                        Pem.of(system.subList(0, 1)));
 
-        assertThat(trustedCount(Map.of("security.protocol", "SSL"), system)).isEqualTo(system.size());
+        assertThat(trustedCount(Map.of("security.protocol", "SSL"), system))
+                .isEqualTo(system.size());
         assertThat(trustedCount(own, system)).isOne();
     }
 
-    private static int trustedCount(Map<String, String> values, List<X509Certificate> system) throws Exception {
+    private static int trustedCount(Map<String, String> values, List<X509Certificate> system)
+            throws Exception {
         Map<String, Object> kafka = new SourceProperties(values).forKafka(() -> system);
         kafka.put("bootstrap.servers", "127.0.0.1:1");
         try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
@@ -67,15 +86,20 @@ final class SourcePropertiesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"two\" words=\"x", "ends\\", "line\nbreak\r;", " ä€ /* // ", "${env:HOME}"})
+    @ValueSource(
+            strings = {"two\" words=\"x", "ends\\", "line\nbreak\r;", " ä€ /* // ", "${env:HOME}"})
     void kafkaReadsAPasswordAsItWasGiven(String password) {
         SourceProperties properties = new SourceProperties(sasl(password));
         Map<String, Object> kafka = properties.forKafka(List::of);
         kafka.put("bootstrap.servers", "127.0.0.1:1");
 
-        assertThat(JaasContext.loadClientContext(new AdminClientConfig(kafka).values()).configurationEntries())
+        assertThat(
+                        JaasContext.loadClientContext(new AdminClientConfig(kafka).values())
+                                .configurationEntries())
                 .singleElement()
-                .satisfies(it -> assertThat(it.getOptions()).isEqualTo(Map.of("username", "link", "password", password)));
+                .satisfies(it ->
+                        assertThat(it.getOptions())
+                                .isEqualTo(Map.of("username", "link", "password", password)));
         assertThat(properties.toString() + properties.withoutSecrets()).doesNotContain(password);
     }
 }

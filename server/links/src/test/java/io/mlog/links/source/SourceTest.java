@@ -29,9 +29,11 @@ final class SourceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aTlsAlertIsNotTakenForTheSizeOfAResponse(boolean sasl) throws Exception {
-        SourceProperties properties = new SourceProperties(sasl ? SourcePropertiesTest.sasl("secret") : Map.of());
+        SourceProperties properties =
+                new SourceProperties(sasl ? SourcePropertiesTest.sasl("secret") : Map.of());
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-        try (ServerSocket listener = listener(); Source source = source(listener, properties)) {
+        try (ServerSocket listener = listener();
+                Source source = source(listener, properties)) {
             source.admin();
             try (Socket connection = listener.accept()) {
                 assertThat(connection.getInputStream().read()).isZero();
@@ -42,20 +44,28 @@ final class SourceTest {
             assertThat(Thread.getAllStackTraces().keySet())
                     .filteredOn(it -> it.getName().endsWith("mlog-link-" + listener.getLocalPort()))
                     .singleElement()
-                    .satisfies(it -> assertThat(threads.getThreadAllocatedBytes(it.threadId())).isBetween(1L, 100L << 20));
+                    .satisfies(it ->
+                            assertThat(threads.getThreadAllocatedBytes(it.threadId()))
+                                    .isBetween(1L, 100L << 20));
         }
     }
 
     @Test
     void anIncompleteResponseCountsAgainstTheBudgetUntilItsConnectionCloses() throws Exception {
-        try (ServerSocket listener = listener(); Source source = source(listener, new SourceProperties(Map.of()))) {
+        try (ServerSocket listener = listener();
+                Source source = source(listener, new SourceProperties(Map.of()))) {
             CompletableFuture<Void> request = CompletableFuture.runAsync(source::checkClusterId);
             try (Socket connection = listener.accept()) {
                 connection.getOutputStream().write(ByteBuffer.allocate(4).putInt(5_000).array());
-                Await.until(Duration.ofMinutes(1), "the response to be counted", () -> memory.usedBytes(MemoryKind.WORK) == 5_000);
+                Await.until(
+                        Duration.ofMinutes(1),
+                        "the response to be counted",
+                        () -> memory.usedBytes(MemoryKind.WORK) == 5_000);
             }
 
-            assertThatThrownBy(request::join).hasMessageContaining("does not respond at 127.0.0.1:" + listener.getLocalPort());
+            assertThatThrownBy(request::join)
+                    .hasMessageContaining(
+                            "does not respond at 127.0.0.1:" + listener.getLocalPort());
             assertThat(memory.usedBytes(MemoryKind.WORK)).isZero();
         }
     }
@@ -66,6 +76,11 @@ final class SourceTest {
 
     private Source source(ServerSocket listener, SourceProperties properties) {
         int port = listener.getLocalPort();
-        return new Source(Integer.toString(port), List.of(new HostPort("127.0.0.1", port)), Optional.empty(), properties, memory);
+        return new Source(
+                Integer.toString(port),
+                List.of(new HostPort("127.0.0.1", port)),
+                Optional.empty(),
+                properties,
+                memory);
     }
 }

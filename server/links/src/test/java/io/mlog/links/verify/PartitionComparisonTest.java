@@ -43,7 +43,13 @@ class PartitionComparisonTest {
         source.add(LongStream.range(0, 40_001).toArray());
         local.add(LongStream.range(0, 40_000).toArray()).add(2, Compression.NONE, "w", 40_000);
 
-        assertThat(compare()).isEqualTo(new PageComparison(40_000, 0, Optional.of("the clusters have different records at offset 40000")));
+        assertThat(compare())
+                .isEqualTo(
+                        new PageComparison(
+                                40_000,
+                                0,
+                                Optional.of(
+                                        "the clusters have different records at offset 40000")));
     }
 
     @Test
@@ -74,30 +80,56 @@ class PartitionComparisonTest {
     void aShorterLogOnEitherSideIsReported() {
         source.add(0).add(1);
         local.add(0);
-        assertThatThrownBy(this::compare).hasMessage("the source ends at offset 2, but this cluster has copied only up to 1");
+        assertThatThrownBy(this::compare)
+                .hasMessage(
+                        "the source ends at offset 2, but this cluster has copied only up to 1");
         local.add(1).add(2);
-        assertThatThrownBy(this::compare).hasMessage("the source ends at offset 2, but this cluster has copied up to 3");
+        assertThatThrownBy(this::compare)
+                .hasMessage("the source ends at offset 2, but this cluster has copied up to 3");
     }
 
     @Test
     void afterTheCutoverOnlyARecordOnTheSourceIsADifference() throws Exception {
         cutover = OptionalLong.of(1);
         local.add(0).add(1, 2, 3);
-        source.add(0).batches.put(1L, MemoryRecords.withEndTransactionMarker(1, 0, 0, 7, (short) 0, new EndTransactionMarker(ControlRecordType.ABORT, 0)));
+        source.add(0)
+                .batches
+                .put(
+                        1L,
+                        MemoryRecords.withEndTransactionMarker(
+                                1,
+                                0,
+                                0,
+                                7,
+                                (short) 0,
+                                new EndTransactionMarker(ControlRecordType.ABORT, 0)));
         assertThat(compare()).isEqualTo(new PageComparison(1, 0, Optional.empty()));
 
         source.add(2);
-        assertThat(compare().difference().orElseThrow()).contains("offset 2 was written to the source after the cutover");
+        assertThat(compare().difference().orElseThrow())
+                .contains("offset 2 was written to the source after the cutover");
     }
 
     private PageComparison compare() throws Exception {
-        var comparison = new PartitionComparison(new TopicPartition("t", 0), source, local, new MemoryBudget(128 << 20), compacts, cutover, true);
+        var comparison =
+                new PartitionComparison(
+                        new TopicPartition("t", 0),
+                        source,
+                        local,
+                        new MemoryBudget(128 << 20),
+                        compacts,
+                        cutover,
+                        true);
         Cursor cursor = new Cursor();
         PageComparison sum = new PageComparison(0, 0, Optional.empty());
         do {
             cursor = Cursor.parse(cursor.toString());
             PageComparison page = comparison.next(cursor);
-            sum = new PageComparison(sum.records() + page.records(), sum.compacted() + page.compacted(), page.difference());
+            sum =
+                    new PageComparison(
+                            sum.records() + page.records(),
+                            sum.compacted() + page.compacted(),
+                            page.difference());
         } while (sum.difference().isEmpty() && cursor.offset < cursor.end);
         return sum;
     }
@@ -112,7 +144,13 @@ class PartitionComparisonTest {
         }
 
         Log add(int magic, Compression codec, String value, long... offsets) {
-            var batch = MemoryRecords.builder(ByteBuffer.allocate(100), (byte) magic, codec, TimestampType.CREATE_TIME, offsets[0]);
+            var batch =
+                    MemoryRecords.builder(
+                            ByteBuffer.allocate(100),
+                            (byte) magic,
+                            codec,
+                            TimestampType.CREATE_TIME,
+                            offsets[0]);
             for (long offset : offsets) {
                 batch.appendWithOffset(offset, 1000 + offset, new byte[1], value.getBytes(UTF_8));
             }
@@ -139,7 +177,8 @@ class PartitionComparisonTest {
         }
 
         @Override
-        public <R extends AbstractResponse> R send(TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
+        public <R extends AbstractResponse> R send(
+                TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
             throw new UnsupportedOperationException();
         }
     }

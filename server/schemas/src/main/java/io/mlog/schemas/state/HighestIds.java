@@ -47,6 +47,7 @@ public final class HighestIds {
 
     /** The highest ID of each context. */
     public Map<String, Integer> byContext() {
-        return highest.markedContexts().stream().collect(Collectors.toMap(context -> context, highest::highestId));
+        return highest.markedContexts().stream()
+                .collect(Collectors.toMap(context -> context, highest::highestId));
     }
 }

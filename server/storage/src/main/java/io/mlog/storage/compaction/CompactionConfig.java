@@ -14,8 +14,13 @@ package io.mlog.storage.compaction;
  * @param tombstonesNeededFrom offset from which tombstones stay after that time too
  */
 public record CompactionConfig(
-        double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs, long tombstonesNeededFrom) {
-    public CompactionConfig(double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs) {
+        double minDirtyRatio,
+        long minLagMs,
+        long maxLagMs,
+        long deleteRetentionMs,
+        long tombstonesNeededFrom) {
+    public CompactionConfig(
+            double minDirtyRatio, long minLagMs, long maxLagMs, long deleteRetentionMs) {
         this(minDirtyRatio, minLagMs, maxLagMs, deleteRetentionMs, Long.MAX_VALUE);
     }
 

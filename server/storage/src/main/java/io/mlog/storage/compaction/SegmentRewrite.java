@@ -176,7 +176,10 @@ final class SegmentRewrite {
         if (!memory.keys().select(record) || record.offset() < memory.keys().get()) {
             return false;
         }
-        return record.hasValue() || horizonMs < 0 || range.nowMs() < horizonMs || record.offset() >= range.tombstonesNeededFrom();
+        return record.hasValue()
+                || horizonMs < 0
+                || range.nowMs() < horizonMs
+                || record.offset() >= range.tombstonesNeededFrom();
     }
 
     private long horizonOfNow() {

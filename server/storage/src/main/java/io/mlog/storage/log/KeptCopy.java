@@ -41,13 +41,15 @@ final class KeptCopy {
 
     /** The same for batches that the log does not have. */
     Path make(long from, Download download) throws IOException {
-        return write(from, file -> {
-            try {
-                download.into(batches -> append(batches, from, file));
-            } catch (UncheckedIOException failure) {
-                throw failure.getCause();
-            }
-        });
+        return write(
+                from,
+                file -> {
+                    try {
+                        download.into(batches -> append(batches, from, file));
+                    } catch (UncheckedIOException failure) {
+                        throw failure.getCause();
+                    }
+                });
     }
 
     private static void append(ByteBuffer batches, long from, StoreFile file) {

@@ -79,7 +79,14 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
     private static LinksImage withoutSecrets(LinksImage links) {
         Map<String, Link> byName = new HashMap<>(links.byName());
         byName.replaceAll((_, link) -> link.withSecrets(Link.Secrets.NONE));
-        return new LinksImage(byName, links.topics(), Map.of(), Map.of(), links.fences(), Map.of(), links.firstEpoch());
+        return new LinksImage(
+                byName,
+                links.topics(),
+                Map.of(),
+                Map.of(),
+                links.fences(),
+                Map.of(),
+                links.firstEpoch());
     }
 
     /** Whether the cluster had users, but no key with which to store them. */

@@ -376,8 +376,7 @@ public final class Collector {
             throws IOException {
         MetadataImage now = log.image();
         RemoteLog.Version present = now.remote().of(partition).version();
-        if (now.topic(partition.topicId()).isPresent()
-                && isAhead(ofHorizon.version(), present)) {
+        if (now.topic(partition.topicId()).isPresent() && isAhead(ofHorizon.version(), present)) {
             throw wentBack("the backup of the remote log of " + partition);
         }
     }
@@ -400,11 +399,16 @@ public final class Collector {
     private Sweep sweep(TopicIdPartition partition, List<Claimant> others) {
         RelinkedObjects relinked = new RelinkedObjects(objects, log::image, partition);
         int nameStart = Keys.directory(objects.cluster(), partition).length();
-        return new Sweep(objects, objects.cluster(), partition, others, key -> {
-            if (!relinked.contains(key.substring(nameStart))) {
-                delete(key);
-            }
-        });
+        return new Sweep(
+                objects,
+                objects.cluster(),
+                partition,
+                others,
+                key -> {
+                    if (!relinked.contains(key.substring(nameStart))) {
+                        delete(key);
+                    }
+                });
     }
 
     private void delete(String key) throws IOException {

@@ -215,11 +215,17 @@ final class RestorePlan {
                         "the source's brokers were started with %s=%s, and these brokers were not: to keep that default, run mlog config --set %1$s=%2$s"
                                 .formatted(name, ClusterDefaults.asTyped(name, value))));
         for (Link link : source.links().all()) {
-            warnings.add("link '%s' is not restored: its %s will be writable, and cluster %s is neither copied nor changed"
-                    .formatted(link.name(), Plural.of(source.links().topicsOf(link.name()).size(), "topic"), link.sourceClusterId()));
+            warnings.add(
+                    "link '%s' is not restored: its %s will be writable, and cluster %s is neither copied nor changed"
+                            .formatted(
+                                    link.name(),
+                                    Plural.of(source.links().topicsOf(link.name()).size(), "topic"),
+                                    link.sourceClusterId()));
         }
         for (String cluster : new TreeSet<>(source.links().fences().values())) {
-            warnings.add("the topics that were cut over to cluster %s will be writable again, without the records written there".formatted(cluster));
+            warnings.add(
+                    "the topics that were cut over to cluster %s will be writable again, without the records written there"
+                            .formatted(cluster));
         }
         warnings.addAll(groupStateWarnings());
         return warnings;

@@ -90,9 +90,21 @@ class BackupContentsTest {
 
     @Test
     void theCredentialsOfALinkAreLeftOutEvenWithAKey() {
-        Link link = new Link("old", "kafka", false, List.of(new HostPort("127.0.0.1", 1)), Map.of(), new Link.Secrets(SALT), List.of(), List.of(), Link.UNLIMITED, false);
+        Link link =
+                new Link(
+                        "old",
+                        "kafka",
+                        false,
+                        List.of(new HostPort("127.0.0.1", 1)),
+                        Map.of(),
+                        new Link.Secrets(SALT),
+                        List.of(),
+                        List.of(),
+                        Link.UNLIMITED,
+                        false);
         cluster.apply(new MetadataCommand.ChangeLink(new LinkStep.Create(link)));
 
-        assertThat(stored(new Inverting()).image().links().all()).containsExactly(link.withSecrets(Link.Secrets.NONE));
+        assertThat(stored(new Inverting()).image().links().all())
+                .containsExactly(link.withSecrets(Link.Secrets.NONE));
     }
 }

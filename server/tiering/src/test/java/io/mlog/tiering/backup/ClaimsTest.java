@@ -218,12 +218,27 @@ class ClaimsTest {
 
     @Test
     void thePlanSaysThatALinkIsNotRestored() throws IOException {
-        Link link = new Link("old", "kafka", false, List.of(), Map.of(), Link.Secrets.NONE, List.of(), List.of(), Link.UNLIMITED, false);
-        MetadataImage linked = ImageReplay.replay(MetadataImage.EMPTY.stepped(1), List.of(
-                new MetadataRecord.ClusterCreated("linked", MetadataLevel.NEWEST),
-                new MetadataRecord.LinkChanged(link),
-                new MetadataRecord.FenceChanged(new TopicId(1, 1), "next")));
-        new Backup("linked", 1, 1).write(bucket.store, BackupContents.of(linked, BackupCipher.NONE));
+        Link link =
+                new Link(
+                        "old",
+                        "kafka",
+                        false,
+                        List.of(),
+                        Map.of(),
+                        Link.Secrets.NONE,
+                        List.of(),
+                        List.of(),
+                        Link.UNLIMITED,
+                        false);
+        MetadataImage linked =
+                ImageReplay.replay(
+                        MetadataImage.EMPTY.stepped(1),
+                        List.of(
+                                new MetadataRecord.ClusterCreated("linked", MetadataLevel.NEWEST),
+                                new MetadataRecord.LinkChanged(link),
+                                new MetadataRecord.FenceChanged(new TopicId(1, 1), "next")));
+        new Backup("linked", 1, 1)
+                .write(bucket.store, BackupContents.of(linked, BackupCipher.NONE));
 
         assertThat(drill.restorer.plan(order("linked", false)).warnings())
                 .anyMatch(each -> each.startsWith("link 'old' is not restored"))

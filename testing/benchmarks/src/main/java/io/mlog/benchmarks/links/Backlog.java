@@ -56,32 +56,51 @@ record Backlog(int records) {
         source.createTopic(TOPIC, PARTITIONS);
         SplittableRandom random = new SplittableRandom(1);
         byte[] half = new byte[512];
-        try (KafkaProducer<byte[], byte[]> producer = source.producer("compression.type=lz4 batch.size=65536 linger.ms=20")) {
+        try (KafkaProducer<byte[], byte[]> producer =
+                source.producer("compression.type=lz4 batch.size=65536 linger.ms=20")) {
             for (int i = 0; i < records; i++) {
                 random.nextBytes(half);
-                var _ = producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, Arrays.copyOf(half, 1024)));
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>(
+                                        TOPIC, i % PARTITIONS, null, Arrays.copyOf(half, 1024)));
             }
         }
         source.await("all records are written", () -> count(source) == records);
     }
 
     Cost copyByLink(Cluster source, Target target) throws Exception {
-        Future<?> created = target.link("create", "old", "--from", source.addresses(), "--topics", TOPIC);
+        Future<?> created =
+                target.link("create", "old", "--from", source.addresses(), "--topics", TOPIC);
         Cost cost = measure(target.cluster(), () -> 0);
         created.get();
         return cost;
     }
 
     Cost copyByMirrorMaker(Cluster source, Cluster target, Path jars) throws Exception {
-        Path settings = Files.writeString(target.directory().resolve("mirror.properties"),
-                MIRROR_SETTINGS + "source.bootstrap.servers=%s%ntarget.bootstrap.servers=%s%n".formatted(source.addresses(), target.addresses()));
-        Process mirror = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xms1g", "-Xmx1g", "-XX:+UseParallelGC", "--enable-native-access=ALL-UNNAMED", "-cp", jars + "/*",
-                        "org.apache.kafka.connect.mirror.MirrorMaker", settings.toString())
-                .inheritIO()
-                .start();
+        Path settings =
+                Files.writeString(
+                        target.directory().resolve("mirror.properties"),
+                        MIRROR_SETTINGS
+                                + "source.bootstrap.servers=%s%ntarget.bootstrap.servers=%s%n"
+                                        .formatted(source.addresses(), target.addresses()));
+        Process mirror =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Xms1g",
+                                "-Xmx1g",
+                                "-XX:+UseParallelGC",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                jars + "/*",
+                                "org.apache.kafka.connect.mirror.MirrorMaker",
+                                settings.toString())
+                        .inheritIO()
+                        .start();
         try {
-            return measure(target, () -> mirror.info().totalCpuDuration().orElseThrow().toMillis() / 1000.0);
+            return measure(
+                    target,
+                    () -> mirror.info().totalCpuDuration().orElseThrow().toMillis() / 1000.0);
         } finally {
             mirror.destroyForcibly().waitFor();
         }
@@ -96,7 +115,8 @@ record Backlog(int records) {
             throw new IllegalStateException("the copy is too short to measure: raise --records");
         }
         target.await("all records are copied", POLL, () -> count(target) == records);
-        return new Cost(measured * 1e9 / (System.nanoTime() - beganNanos),
+        return new Cost(
+                measured * 1e9 / (System.nanoTime() - beganNanos),
                 (target.cpuSeconds() + otherCpuSeconds.getAsDouble() - cpuBefore) * 1e6 / measured);
     }
 
@@ -105,6 +125,8 @@ record Backlog(int records) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             ends.put(new TopicPartition(TOPIC, partition), OffsetSpec.latest());
         }
-        return cluster.admin().listOffsets(ends).all().get().values().stream().mapToLong(end -> end.offset()).sum();
+        return cluster.admin().listOffsets(ends).all().get().values().stream()
+                .mapToLong(end -> end.offset())
+                .sum();
     }
 }

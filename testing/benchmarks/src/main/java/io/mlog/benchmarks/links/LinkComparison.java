@@ -12,10 +12,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The program of {@code links.sh}. It starts one Kafka broker, and a new mlog broker for each run. */
+/**
+ * The program of {@code links.sh}. It starts one Kafka broker, and a new mlog broker for each run.
+ */
 public final class LinkComparison {
-    private static final Map<String, String> DEFAULTS = Map.of("--rows", "copy,steady", "--rounds", "3", "--records", "4000000", "--partitions", "1000", "--rate", "5000", "--seconds", "30");
-    private static final Extras SMALL_HEAP = new Extras(List.of(), List.of(), Map.of("MLOG_HEAP", "256m"));
+    private static final Map<String, String> DEFAULTS =
+            Map.of(
+                    "--rows",
+                    "copy,steady",
+                    "--rounds",
+                    "3",
+                    "--records",
+                    "4000000",
+                    "--partitions",
+                    "1000",
+                    "--rate",
+                    "5000",
+                    "--seconds",
+                    "30");
+    private static final Extras SMALL_HEAP =
+            new Extras(List.of(), List.of(), Map.of("MLOG_HEAP", "256m"));
 
     private final Path checkout;
     private final Path kafkaJars;
@@ -26,13 +42,18 @@ public final class LinkComparison {
     private final Map<String, List<Double>> results = new LinkedHashMap<>();
 
     private LinkComparison(String[] arguments) {
-        NamedOptions options = new NamedOptions(DEFAULTS, List.of(arguments).subList(2, arguments.length));
+        NamedOptions options =
+                new NamedOptions(DEFAULTS, List.of(arguments).subList(2, arguments.length));
         checkout = Path.of(arguments[0]);
         kafkaJars = Path.of(arguments[1]);
         rows = options.choices("--rows", List.of("copy", "steady"));
         rounds = options.number("--rounds", 1, 100);
         backlog = new Backlog(options.number("--records", 200_000, 100_000_000));
-        steady = new SteadyLoad(options.number("--partitions", 1, 10_000), options.number("--rate", 100, 100_000), options.number("--seconds", 1, 600));
+        steady =
+                new SteadyLoad(
+                        options.number("--partitions", 1, 10_000),
+                        options.number("--rate", 100, 100_000),
+                        options.number("--seconds", 1, 600));
     }
 
     /** Takes the checkout, the directory with Kafka's jars, and the options. */
@@ -63,9 +84,14 @@ public final class LinkComparison {
                 steady.run(source, target, this::add);
             }
         }
-        System.out.printf("Data on %s; medians and ranges of %d rounds.%n%n| Metric | Result |%n|---|---|%n", folder.fileSystem(), rounds);
+        System.out.printf(
+                "Data on %s; medians and ranges of %d rounds.%n%n| Metric | Result |%n|---|---|%n",
+                folder.fileSystem(), rounds);
         results.forEach((name, values) ->
-                System.out.printf("| %s | %s |%n", name, Spread.of(values.stream().mapToDouble(Double::doubleValue)).rangeText()));
+                System.out.printf(
+                        "| %s | %s |%n",
+                        name,
+                        Spread.of(values.stream().mapToDouble(Double::doubleValue)).rangeText()));
     }
 
     private void compareCopies(Cluster source, WorkFolder folder) throws Exception {
@@ -86,7 +112,8 @@ public final class LinkComparison {
     }
 
     private Cluster kafka(WorkFolder folder) throws Exception {
-        return new Cluster(new Candidate.Kafka("Kafka", kafkaJars, Candidate.Kind.KAFKA), 1, folder.fresh());
+        return new Cluster(
+                new Candidate.Kafka("Kafka", kafkaJars, Candidate.Kind.KAFKA), 1, folder.fresh());
     }
 
     private void add(String name, double value) {

@@ -19,10 +19,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes 1 KB records to all partitions of a linked topic in turn, and then cuts over under that load.
+ * Writes 1 KB records to all partitions of a linked topic in turn, and then cuts over under that
+ * load.
  *
- * <p>The lag lasts from the source's append to the arrival at a consumer of the target. The pause lasts
- * from the source's last acknowledgement until the target has acknowledged a write to every partition.
+ * <p>The lag lasts from the source's append to the arrival at a consumer of the target. The pause
+ * lasts from the source's last acknowledgement until the target has acknowledged a write to every
+ * partition.
  */
 record SteadyLoad(int partitions, int perSecond, int seconds) {
     private static final String TOPIC = "steady";
@@ -50,7 +52,10 @@ record SteadyLoad(int partitions, int perSecond, int seconds) {
         target.link("create", "old", "--from", source.addresses()).get();
         Cluster copy = target.cluster();
         copy.awaitInSync(TOPIC);
-        List<TopicPartition> all = IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(TOPIC, index)).toList();
+        List<TopicPartition> all =
+                IntStream.range(0, partitions)
+                        .mapToObj(index -> new TopicPartition(TOPIC, index))
+                        .toList();
         Writes writes = new Writes();
         Thread load = Thread.ofPlatform().daemon().start(() -> write(source, writes));
         try (KafkaConsumer<byte[], byte[]> consumer = copy.consumer();
@@ -61,22 +66,32 @@ record SteadyLoad(int partitions, int perSecond, int seconds) {
             double cpuBefore = copy.cpuSeconds();
             long[] lags = lagsMs(consumer, seconds * 1000L);
             results.accept("Steady copy: records/s", (double) lags.length / seconds);
-            results.accept("Steady copy: target CPU, percent of a core", (copy.cpuSeconds() - cpuBefore) * 100 / seconds);
+            results.accept(
+                    "Steady copy: target CPU, percent of a core",
+                    (copy.cpuSeconds() - cpuBefore) * 100 / seconds);
             results.accept("Lag: median, ms", (double) lags[lags.length / 2]);
             results.accept("Lag: 99th percentile, ms", (double) lags[(int) (lags.length * 0.99)]);
             results.accept("Lag: maximum, ms", (double) lags[lags.length - 1]);
 
             Future<?> cutover = target.link("cutover", "old", "--yes");
             moved.send(record(0)).get();
-            for (Future<?> sent : IntStream.range(1, partitions).mapToObj(index -> moved.send(record(index))).toList()) {
+            for (Future<?> sent :
+                    IntStream.range(1, partitions)
+                            .mapToObj(index -> moved.send(record(index)))
+                            .toList()) {
                 sent.get();
             }
-            results.accept("Cutover: pause of writes, s", (System.nanoTime() - writes.lastNanos) / 1e9);
+            results.accept(
+                    "Cutover: pause of writes, s", (System.nanoTime() - writes.lastNanos) / 1e9);
             cutover.get();
             load.join();
-            long copied = consumer.endOffsets(all).values().stream().mapToLong(Long::longValue).sum() - partitions;
+            long copied =
+                    consumer.endOffsets(all).values().stream().mapToLong(Long::longValue).sum()
+                            - partitions;
             if (copied != writes.acknowledged.get()) {
-                throw new IllegalStateException("%s records were acknowledged, but %d were copied".formatted(writes.acknowledged, copied));
+                throw new IllegalStateException(
+                        "%s records were acknowledged, but %d were copied"
+                                .formatted(writes.acknowledged, copied));
             }
         } finally {
             writes.ended = true;
@@ -84,10 +99,12 @@ record SteadyLoad(int partitions, int perSecond, int seconds) {
     }
 
     private void write(Cluster source, Writes writes) {
-        try (KafkaProducer<byte[], byte[]> producer = source.producer("linger.ms=10 enable.idempotence=false")) {
+        try (KafkaProducer<byte[], byte[]> producer =
+                source.producer("linger.ms=10 enable.idempotence=false")) {
             long beganNanos = System.nanoTime();
             for (long sent = 0; !writes.ended; sent++) {
-                LockSupport.parkNanos(beganNanos + sent * 1_000_000_000 / perSecond - System.nanoTime());
+                LockSupport.parkNanos(
+                        beganNanos + sent * 1_000_000_000 / perSecond - System.nanoTime());
                 var _ = producer.send(record((int) (sent % partitions)), writes);
             }
         }
@@ -96,8 +113,10 @@ record SteadyLoad(int partitions, int perSecond, int seconds) {
     /** Consumes for that time, and returns the sorted lags. */
     private static long[] lagsMs(KafkaConsumer<byte[], byte[]> consumer, long durationMs) {
         LongStream.Builder lags = LongStream.builder();
-        for (long endMs = System.currentTimeMillis() + durationMs; System.currentTimeMillis() < endMs; ) {
-            consumer.poll(Duration.ofMillis(100)).forEach(record -> lags.add(System.currentTimeMillis() - record.timestamp()));
+        for (long endMs = System.currentTimeMillis() + durationMs;
+                System.currentTimeMillis() < endMs; ) {
+            consumer.poll(Duration.ofMillis(100))
+                    .forEach(record -> lags.add(System.currentTimeMillis() - record.timestamp()));
         }
         return lags.build().sorted().toArray();
     }

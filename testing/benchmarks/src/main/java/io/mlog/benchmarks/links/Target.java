@@ -13,12 +13,16 @@ import java.util.concurrent.Future;
 /** An mlog broker that receives a copy. Closing it deletes its data. */
 record Target(Path checkout, Cluster cluster) implements AutoCloseable {
     static Target start(Path checkout, WorkFolder folder, Extras extras) throws Exception {
-        return new Target(checkout, new Cluster(new Candidate.Mlog("mlog", checkout, "group"), 1, folder.fresh(), extras));
+        return new Target(
+                checkout,
+                new Cluster(
+                        new Candidate.Mlog("mlog", checkout, "group"), 1, folder.fresh(), extras));
     }
 
     /** Starts {@code mlog link}. The future fails if the command does. */
     Future<?> link(String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of(checkout.resolve("bin/mlog").toString(), "link"));
+        List<String> command =
+                new ArrayList<>(List.of(checkout.resolve("bin/mlog").toString(), "link"));
         command.addAll(List.of(words));
         command.addAll(List.of("--addrs", cluster.addresses()));
         return new ProcessBuilder(command)

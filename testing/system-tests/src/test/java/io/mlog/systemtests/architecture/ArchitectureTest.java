@@ -122,8 +122,26 @@ final class ArchitectureTest {
                                     "rpc",
                                     "cluster",
                                     "config")),
-                    Map.entry("links", List.of("model", "records", "storage", "core", "metrics", "services", "partitions", "groups", "protocol", "client", "kafka", "inspection", "rpc", "cluster", "config", "features")),
-Map.entry("console", List.of("model", "services", "protocol", "client")),
+                    Map.entry(
+                            "links",
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "storage",
+                                    "core",
+                                    "metrics",
+                                    "services",
+                                    "partitions",
+                                    "groups",
+                                    "protocol",
+                                    "client",
+                                    "kafka",
+                                    "inspection",
+                                    "rpc",
+                                    "cluster",
+                                    "config",
+                                    "features")),
+                    Map.entry("console", List.of("model", "services", "protocol", "client")),
                     Map.entry(
                             "broker",
                             List.of(
@@ -144,7 +162,8 @@ Map.entry("console", List.of("model", "services", "protocol", "client")),
                                     "shares",
                                     "tiering",
                                     "config",
-                                    "features", "links")),
+                                    "features",
+                                    "links")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -325,7 +344,8 @@ Map.entry("console", List.of("model", "services", "protocol", "client")),
         return List.of(
                 onlyIn(
                         "org.apache.kafka..",
-                        "io.mlog.kafka..", "io.mlog.links..",
+                        "io.mlog.kafka..",
+                        "io.mlog.links..",
                         "io.mlog.groups..",
                         "io.mlog.shares..",
                         "io.mlog.cli.bench.."),

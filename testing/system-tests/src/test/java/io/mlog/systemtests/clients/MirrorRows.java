@@ -16,8 +16,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * MirrorMaker 2, which docs/getting-started/moving-from-kafka.md mentions. The brokers are its source
- * and its target, so it does with them all that it does with two clusters.
+ * MirrorMaker 2, which docs/getting-started/moving-from-kafka.md mentions. The brokers are its
+ * source and its target, so it does with them all that it does with two clusters.
  */
 final class MirrorRows {
     private static final Duration LIMIT = Duration.ofMinutes(2);

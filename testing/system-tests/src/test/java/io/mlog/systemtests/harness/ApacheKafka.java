@@ -30,8 +30,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real Apache Kafka brokers on loopback, each in a process. Brokers count from 1, which
- * is also their ID. Closing kills them. One thread configures, starts and kills brokers.
+ * A cluster of real Apache Kafka brokers on loopback, each in a process. Brokers count from 1,
+ * which is also their ID. Closing kills them. One thread configures, starts and kills brokers.
  *
  * <p>{@link #address()} is always a plaintext listener, whose clients are super users. {@link
  * #authorizer()} and {@link #tls()} add listeners for the {@link #USERS}, who are not.
@@ -305,7 +305,10 @@ public final class ApacheKafka implements AutoCloseable {
         String file =
                 Files.writeString(
                                 directory.resolve("server-" + broker + ".properties"),
-                                storage(broker) + listeners(broker) + quorum(broker) + extraSettings)
+                                storage(broker)
+                                        + listeners(broker)
+                                        + quorum(broker)
+                                        + extraSettings)
                         .toString();
         if (release == KafkaRelease.CURRENT) {
             return Child.start(java.with(KafkaMain.class.getName(), file, clusterId));
@@ -316,7 +319,8 @@ public final class ApacheKafka implements AutoCloseable {
                 "ZooKeeper without a registration of broker " + broker,
                 () -> {
                     String nodes = ephemeralNodes();
-                    return nodes.contains("Ephemerals") && !nodes.contains("/brokers/ids/" + broker);
+                    return nodes.contains("Ephemerals")
+                            && !nodes.contains("/brokers/ids/" + broker);
                 });
         return Child.start(java.with("kafka.Kafka", file));
     }
@@ -332,24 +336,24 @@ public final class ApacheKafka implements AutoCloseable {
     /** Few threads and partitions make the start quick. Compaction and retention run promptly. */
     private String storage(int broker) {
         return """
-               log.dirs=%1$s
-               default.replication.factor=%2$d
-               min.insync.replicas=%3$d
-               offsets.topic.replication.factor=%2$d
-               offsets.topic.num.partitions=4
-               transaction.state.log.replication.factor=%2$d
-               transaction.state.log.min.isr=%3$d
-               transaction.state.log.num.partitions=4
-               share.coordinator.state.topic.replication.factor=%2$d
-               share.coordinator.state.topic.min.isr=%3$d
-               share.coordinator.state.topic.num.partitions=4
-               group.initial.rebalance.delay.ms=0
-               num.network.threads=1
-               log.cleaner.dedupe.buffer.size=8388608
-               log.cleaner.backoff.ms=500
-               log.retention.check.interval.ms=1000
-               log.initial.task.delay.ms=1000
-               """
+        log.dirs=%1$s
+        default.replication.factor=%2$d
+        min.insync.replicas=%3$d
+        offsets.topic.replication.factor=%2$d
+        offsets.topic.num.partitions=4
+        transaction.state.log.replication.factor=%2$d
+        transaction.state.log.min.isr=%3$d
+        transaction.state.log.num.partitions=4
+        share.coordinator.state.topic.replication.factor=%2$d
+        share.coordinator.state.topic.min.isr=%3$d
+        share.coordinator.state.topic.num.partitions=4
+        group.initial.rebalance.delay.ms=0
+        num.network.threads=1
+        log.cleaner.dedupe.buffer.size=8388608
+        log.cleaner.backoff.ms=500
+        log.retention.check.interval.ms=1000
+        log.initial.task.delay.ms=1000
+        """
                 .formatted(dataDir(broker), size(), size() / 2 + 1);
     }
 
@@ -366,15 +370,15 @@ public final class ApacheKafka implements AutoCloseable {
                         .map(user -> "user_%s=\"%s\"".formatted(user, password(user)))
                         .collect(Collectors.joining(" "));
         return """
-               listeners=CLIENT://127.0.0.1:%1$d%3$s
-               advertised.listeners=CLIENT://127.0.0.1:%2$d%3$s
-               inter.broker.listener.name=INTERNAL
-               listener.security.protocol.map=CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:%4$s,CERTIFICATE:SSL
-               sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
-               listener.name.sasl.plain.sasl.jaas.config=%5$s.plain.PlainLoginModule required %6$s;
-               listener.name.sasl.scram-sha-256.sasl.jaas.config=%5$s.scram.ScramLoginModule required;
-               listener.name.sasl.scram-sha-512.sasl.jaas.config=%5$s.scram.ScramLoginModule required;
-               """
+        listeners=CLIENT://127.0.0.1:%1$d%3$s
+        advertised.listeners=CLIENT://127.0.0.1:%2$d%3$s
+        inter.broker.listener.name=INTERNAL
+        listener.security.protocol.map=CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:%4$s,CERTIFICATE:SSL
+        sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
+        listener.name.sasl.plain.sasl.jaas.config=%5$s.plain.PlainLoginModule required %6$s;
+        listener.name.sasl.scram-sha-256.sasl.jaas.config=%5$s.scram.ScramLoginModule required;
+        listener.name.sasl.scram-sha-512.sasl.jaas.config=%5$s.scram.ScramLoginModule required;
+        """
                 .formatted(
                         port(broker),
                         advertisedPort.applyAsInt(broker),
@@ -391,22 +395,22 @@ public final class ApacheKafka implements AutoCloseable {
     private String quorum(int broker) {
         if (release == KafkaRelease.OLDEST) {
             return """
-                   broker.id=%d
-                   zookeeper.connect=127.0.0.1:%d
-                   zookeeper.session.timeout.ms=10000
-                   zookeeper.connection.timeout.ms=120000
-                   """
+            broker.id=%d
+            zookeeper.connect=127.0.0.1:%d
+            zookeeper.session.timeout.ms=10000
+            zookeeper.connection.timeout.ms=120000
+            """
                     .formatted(broker, port(1, Listener.CONTROLLER));
         }
         return """
-               process.roles=broker,controller
-               node.id=%d
-               controller.listener.names=CONTROLLER
-               controller.quorum.voters=%s
-               broker.heartbeat.interval.ms=1000
-               broker.session.timeout.ms=6000
-               initial.broker.registration.timeout.ms=240000
-               """
+        process.roles=broker,controller
+        node.id=%d
+        controller.listener.names=CONTROLLER
+        controller.quorum.voters=%s
+        broker.heartbeat.interval.ms=1000
+        broker.session.timeout.ms=6000
+        initial.broker.registration.timeout.ms=240000
+        """
                 .formatted(
                         broker,
                         IntStream.rangeClosed(1, size())
@@ -422,7 +426,10 @@ public final class ApacheKafka implements AutoCloseable {
                     assertThat(process.isAlive()).as(process::output).isTrue();
                     try (KafkaConnection connection = new KafkaConnection(port(broker))) {
                         return connection
-                                        .call(new MetadataRequestData(), 9, MetadataResponseData.class)
+                                        .call(
+                                                new MetadataRequestData(),
+                                                9,
+                                                MetadataResponseData.class)
                                         .brokers()
                                         .size()
                                 == size();

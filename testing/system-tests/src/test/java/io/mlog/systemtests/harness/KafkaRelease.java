@@ -89,7 +89,10 @@ public enum KafkaRelease {
                             Launch.of("mvn", "-B", "-q", "-f", pom)
                                     .with("dependency:build-classpath", "-DincludeScope=runtime")
                                     .with("-Dmdep.outputFile=" + file)
-                                    .env("MAVEN_OPTS", System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1")
+                                    .env(
+                                            "MAVEN_OPTS",
+                                            System.getenv().getOrDefault("MAVEN_OPTS", "")
+                                                    + " -XX:TieredStopAtLevel=1")
                                     .env("JAVA_HOME", System.getProperty("java.home")))
                     .ok();
         }

@@ -16,21 +16,25 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ACLs and quotas of a Kafka cluster with an authorizer. */
 class AccessCopyTest {
-    private static final AclBinding TEAM = new AclBinding(new ResourcePattern(ResourceType.TOPIC, "ear", PatternType.PREFIXED), reader("team", "early").entry());
+    private static final AclBinding TEAM =
+            new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, "ear", PatternType.PREFIXED),
+                    reader("team", "early").entry());
 
     @Test
-    void additionsAndRemovalsAreCopiedUntilTheCutoverButNeverTheFence(@TempDir Path directory) throws Exception {
+    void additionsAndRemovalsAreCopiedUntilTheCutoverButNeverTheFence(@TempDir Path directory)
+            throws Exception {
         try (ApacheKafka kafka = ApacheKafka.in(directory.resolve("kafka")).authorizer().start();
                 BrokerProcess broker = BrokerProcess.in(directory.resolve("mlog"));
                 Site source = Site.at(kafka.address());
@@ -38,9 +42,18 @@ class AccessCopyTest {
             broker.start();
             source.createTopic("early", 1);
             source.createTopic("late", 1);
-            target.mlog("acl", "add", "--user", "both", "--operation", "read", "--topic", "late").ok();
+            target.mlog("acl", "add", "--user", "both", "--operation", "read", "--topic", "late")
+                    .ok();
             setQuota(target, "user", "both", "producer_byte_rate", 111.0);
-            source.admin().createAcls(List.of(reader("both", "late"), reader("leaver", "late"), reader("stayer", "early"), TEAM)).all().get();
+            source.admin()
+                    .createAcls(
+                            List.of(
+                                    reader("both", "late"),
+                                    reader("leaver", "late"),
+                                    reader("stayer", "early"),
+                                    TEAM))
+                    .all()
+                    .get();
             setQuota(source, "user", "both", "producer_byte_rate", 222.0);
             setQuota(source, "user", "leaver", "producer_byte_rate", 333.0);
             setQuota(source, "client-id", null, "consumer_byte_rate", 4e9);
@@ -52,8 +65,19 @@ class AccessCopyTest {
             target.awaitOutput("controller_mutation_rate", "why", "cluster");
 
             target.mlog("link", "cutover", "old", "--topics", "early", "--yes").ok();
-            assertThat(source.admin().describeAcls(AclBindingFilter.ANY).values().get()).anyMatch(acl -> acl.entry().permissionType() == AclPermissionType.DENY);
-            source.admin().deleteAcls(Stream.of(reader("both", "late"), reader("leaver", "late"), reader("stayer", "early"), TEAM).map(AclBinding::toFilter).toList()).all().get();
+            assertThat(source.admin().describeAcls(AclBindingFilter.ANY).values().get())
+                    .anyMatch(acl -> acl.entry().permissionType() == AclPermissionType.DENY);
+            source.admin()
+                    .deleteAcls(
+                            Stream.of(
+                                            reader("both", "late"),
+                                            reader("leaver", "late"),
+                                            reader("stayer", "early"),
+                                            TEAM)
+                                    .map(AclBinding::toFilter)
+                                    .toList())
+                    .all()
+                    .get();
             setQuota(source, "user", "both", "producer_byte_rate", null);
             setQuota(source, "user", "leaver", "producer_byte_rate", null);
             setQuota(source, "client-id", null, "consumer_byte_rate", 5e9);
@@ -67,26 +91,49 @@ class AccessCopyTest {
                 Await.until(LIMIT, "group " + group, () -> !target.committed(group).isEmpty());
             }
             assertThat(quotas(target)).containsExactly(111.0, 5e9);
-            assertThat(target.mlog("acl", "list").ok().out()).contains("both", "stayer", "team").doesNotContainIgnoringCase("leaver", "deny");
-            assertThat(broker.process().err().text()).contains("User:leaver from * to READ TOPIC late for link old");
+            assertThat(target.mlog("acl", "list").ok().out())
+                    .contains("both", "stayer", "team")
+                    .doesNotContainIgnoringCase("leaver", "deny");
+            assertThat(broker.process().err().text())
+                    .contains("User:leaver from * to READ TOPIC late for link old");
         }
     }
 
     private static AclBinding reader(String user, String topic) {
-        return new AclBinding(new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-                new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry(
+                        "User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
     }
 
-    private static void setQuota(Site site, String type, @Nullable String name, String key, @Nullable Double value) throws Exception {
-        site.admin().alterClientQuotas(List.of(new ClientQuotaAlteration(new ClientQuotaEntity(Collections.singletonMap(type, name)),
-                List.of(new ClientQuotaAlteration.Op(key, value))))).all().get();
+    private static void setQuota(
+            Site site, String type, @Nullable String name, String key, @Nullable Double value)
+            throws Exception {
+        site.admin()
+                .alterClientQuotas(
+                        List.of(
+                                new ClientQuotaAlteration(
+                                        new ClientQuotaEntity(Collections.singletonMap(type, name)),
+                                        List.of(new ClientQuotaAlteration.Op(key, value)))))
+                .all()
+                .get();
     }
 
     private static void awaitQuotas(Site site, Double... values) {
-        Await.until(LIMIT, "the quotas " + List.of(values), () -> quotas(site).equals(List.of(values)));
+        Await.until(
+                LIMIT, "the quotas " + List.of(values), () -> quotas(site).equals(List.of(values)));
     }
 
     private static List<Double> quotas(Site site) throws Exception {
-        return site.admin().describeClientQuotas(ClientQuotaFilter.all()).entities().get().values().stream().flatMap(each -> each.values().stream()).sorted().toList();
+        return site
+                .admin()
+                .describeClientQuotas(ClientQuotaFilter.all())
+                .entities()
+                .get()
+                .values()
+                .stream()
+                .flatMap(each -> each.values().stream())
+                .sorted()
+                .toList();
     }
 }

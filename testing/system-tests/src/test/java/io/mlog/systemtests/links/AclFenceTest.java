@@ -41,8 +41,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The fence on a Kafka cluster with an authorizer and {@code allow.everyone.if.no.acl.found}. */
 @Tag("scaled")
 class AclFenceTest {
-    private static final ResourcePattern CLUSTER = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
-    private static final ResourcePattern GUARDED = new ResourcePattern(ResourceType.TOPIC, "guarded", PatternType.PREFIXED);
+    private static final ResourcePattern CLUSTER =
+            new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
+    private static final ResourcePattern GUARDED =
+            new ResourcePattern(ResourceType.TOPIC, "guarded", PatternType.PREFIXED);
 
     static Stream<KafkaRelease> releases() {
         return Stream.of(KafkaRelease.CURRENT, KafkaRelease.OLDEST).limit(Scale.of(1, 2));
@@ -50,8 +52,13 @@ class AclFenceTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theFenceRejectsWritersKeepsReadersAndIsUndoneExactly(KafkaRelease release, @TempDir Path directory) throws Exception {
-        try (ApacheKafka kafka = ApacheKafka.in(directory.resolve("kafka"), release, 1).authorizer().settings("allow.everyone.if.no.acl.found=true").start();
+    void theFenceRejectsWritersKeepsReadersAndIsUndoneExactly(
+            KafkaRelease release, @TempDir Path directory) throws Exception {
+        try (ApacheKafka kafka =
+                        ApacheKafka.in(directory.resolve("kafka"), release, 1)
+                                .authorizer()
+                                .settings("allow.everyone.if.no.acl.found=true")
+                                .start();
                 BrokerProcess broker = BrokerProcess.in(directory.resolve("mlog"));
                 Site source = Site.at(kafka.address());
                 Site target = Site.at(broker.address())) {
@@ -61,7 +68,8 @@ class AclFenceTest {
                 source.createTopic(topic, 1);
                 source.produce(topic, 0, 3);
             }
-            add(source,
+            add(
+                    source,
                     denial("guarded-frozen"),
                     allow("app", AclOperation.ALL, GUARDED),
                     allow("link", AclOperation.READ, GUARDED),
@@ -70,11 +78,21 @@ class AclFenceTest {
                     allow("link", AclOperation.DESCRIBE_CONFIGS, CLUSTER));
             Map<String, Object> app = kafka.login("app");
             String address = String.valueOf(app.get("bootstrap.servers"));
-            target.mlog("link", "create", "old", "--from", address, "--yes", "--source-config",
-                    Site.clientFile(directory.resolve("link.properties"), kafka.login("link"))).ok();
+            target.mlog(
+                            "link",
+                            "create",
+                            "old",
+                            "--from",
+                            address,
+                            "--yes",
+                            "--source-config",
+                            Site.clientFile(
+                                    directory.resolve("link.properties"), kafka.login("link")))
+                    .ok();
 
             target.awaitOutput("may not fence guarded, guarded-frozen", "link", "describe", "old");
-            assertThat(target.mlog("link", "cutover", "old", "--yes").err()).contains("grant it ALTER");
+            assertThat(target.mlog("link", "cutover", "old", "--yes").err())
+                    .contains("grant it ALTER");
             add(source, allow("link", AclOperation.ALTER, CLUSTER));
             Set<AclBinding> before = acls(source);
 
@@ -89,18 +107,34 @@ class AclFenceTest {
                 FutureTask<Ran> cutover = startCutover(target, "old");
                 awaitAcls(source, denial("guarded"));
                 open.commitTransaction();
-                assertThat(cutover.get().ok().out()).contains("undo: kafka-acls.sh", "a rollback will not be possible", "CLUSTER_ACTION");
+                assertThat(cutover.get().ok().out())
+                        .contains(
+                                "undo: kafka-acls.sh",
+                                "a rollback will not be possible",
+                                "CLUSTER_ACTION");
             }
-            assertThatThrownBy(() -> write(address, app, "guarded", 1)).hasCauseInstanceOf(TopicAuthorizationException.class);
-            assertThatThrownBy(() -> write(address, app, "open", 100)).hasCauseInstanceOf(RecordTooLargeException.class);
+            assertThatThrownBy(() -> write(address, app, "guarded", 1))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+            assertThatThrownBy(() -> write(address, app, "open", 100))
+                    .hasCauseInstanceOf(RecordTooLargeException.class);
             try (var reader = KafkaClients.consumer(address, app)) {
                 List<Long> read = new ArrayList<>();
-                KafkaClients.readToEnd(reader, topics.stream().map(topic -> new TopicPartition(topic, 0)).toList(), record -> read.add(record.offset()));
+                KafkaClients.readToEnd(
+                        reader,
+                        topics.stream().map(topic -> new TopicPartition(topic, 0)).toList(),
+                        record -> read.add(record.offset()));
                 assertThat(read).hasSize(10);
             }
             target.assertCopy(source, "guarded");
-            assertThat(target.mlog("acl", "list").ok().out().lines().filter(line -> line.contains("User:*")))
-                    .singleElement().asString().contains("guarded-frozen");
+            assertThat(
+                            target.mlog("acl", "list")
+                                    .ok()
+                                    .out()
+                                    .lines()
+                                    .filter(line -> line.contains("User:*")))
+                    .singleElement()
+                    .asString()
+                    .contains("guarded-frozen");
 
             // The plaintext listener's clients are super users.
             write(source, "guarded");
@@ -110,7 +144,8 @@ class AclFenceTest {
         }
     }
 
-    private static void rollBackWithTheDocumentedPermissions(Site source, Site target) throws Exception {
+    private static void rollBackWithTheDocumentedPermissions(Site source, Site target)
+            throws Exception {
         String topic = "guarded-returned";
         source.createTopic(topic, 1);
         target.awaitCopy(source, topic);
@@ -121,13 +156,23 @@ class AclFenceTest {
         String[] rollback = {"link", "rollback", "old", "--topics", topic, "--yes"};
         assertThat(target.mlog(rollback).err()).contains("CLUSTER_ACTION", "nothing was changed");
         add(source, allow("link", AclOperation.CLUSTER_ACTION, CLUSTER));
-        target.awaitOutput("grant the link's user WRITE", "link", "rollback", "old", "--topics", topic, "--yes", "--timeout", "1s");
+        target.awaitOutput(
+                "grant the link's user WRITE",
+                "link",
+                "rollback",
+                "old",
+                "--topics",
+                topic,
+                "--yes",
+                "--timeout",
+                "1s");
 
         // The fence is lifted now, and without ALTER an abort cannot set it again.
         AclBinding alter = allow("link", AclOperation.ALTER, CLUSTER);
         source.admin().deleteAcls(List.of(alter.toFilter())).all().get();
         Await.until(LIMIT, "the removal of ALTER", () -> !acls(source).contains(alter));
-        assertThat(target.mlog("link", "rollback", "old", "--abort", "--yes").err()).contains("stay read-only here");
+        assertThat(target.mlog("link", "rollback", "old", "--abort", "--yes").err())
+                .contains("stay read-only here");
         RollbackToMlogTest.assertReadOnly(target, topic);
         target.mlog("link", "rollback", "old", "--abort", "--no-fence", "--yes").ok();
         write(target, topic);
@@ -144,7 +189,8 @@ class AclFenceTest {
     }
 
     private static void awaitAcls(Site site, AclBinding... acls) {
-        Await.until(LIMIT, "the ACLs " + List.of(acls), () -> acls(site).containsAll(List.of(acls)));
+        Await.until(
+                LIMIT, "the ACLs " + List.of(acls), () -> acls(site).containsAll(List.of(acls)));
     }
 
     private static Set<AclBinding> acls(Site site) throws Exception {
@@ -152,11 +198,14 @@ class AclFenceTest {
     }
 
     private static AclBinding allow(String user, AclOperation operation, ResourcePattern resource) {
-        return new AclBinding(resource, new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+        return new AclBinding(
+                resource,
+                new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 
     private static AclBinding denial(String topic) {
-        return new AclBinding(new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
                 new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY));
     }
 }

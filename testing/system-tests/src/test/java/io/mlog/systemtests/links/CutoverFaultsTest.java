@@ -95,8 +95,15 @@ class CutoverFaultsTest {
 
     static Stream<Kills> kills() {
         return Stream.concat(
-                        Stream.of(new Kills(Victim.LEADER, Victim.CONTROLLER, Victim.CONTROLLER, Victim.SOURCE_LEADER, Victim.LEADER)),
-                        Stream.of(Victim.values()).map(each -> new Kills(each, each, each, each, each)))
+                        Stream.of(
+                                new Kills(
+                                        Victim.LEADER,
+                                        Victim.CONTROLLER,
+                                        Victim.CONTROLLER,
+                                        Victim.SOURCE_LEADER,
+                                        Victim.LEADER)),
+                        Stream.of(Victim.values())
+                                .map(each -> new Kills(each, each, each, each, each)))
                 .limit(Scale.of(1, 4));
     }
 
@@ -113,16 +120,21 @@ class CutoverFaultsTest {
             source.commit(name, name, 0, 42);
 
             // The writer continues until the fence. Its smallest records would pass the fence.
-            run(Kind.CUTOVER,
+            run(
+                    Kind.CUTOVER,
                     new Step("RUNNING", () -> killAndRestart(kills.started)),
-                    new Step("fenced 2 topics", () -> {
-                        sink.close();
-                        killAndRestart(kills.fenced);
-                    }),
-                    new Step("has an open transaction", () -> {
-                        open.commitTransaction();
-                        killAndRestart(kills.drained);
-                    }),
+                    new Step(
+                            "fenced 2 topics",
+                            () -> {
+                                sink.close();
+                                killAndRestart(kills.fenced);
+                            }),
+                    new Step(
+                            "has an open transaction",
+                            () -> {
+                                open.commitTransaction();
+                                killAndRestart(kills.drained);
+                            }),
                     new Step("DONE", () -> killAndRestart(kills.promoted)));
 
             target.assertCopy(source, name);
@@ -154,7 +166,8 @@ class CutoverFaultsTest {
             run(Kind.FAILOVER, new Step("", () -> killAndRestart(Victim.CONTROLLER)));
         }
         target.produce(name, 0, 3);
-        assertThat(target.read(name, IsolationLevel.READ_COMMITTED)).extracting(Site.Row::offset)
+        assertThat(target.read(name, IsolationLevel.READ_COMMITTED))
+                .extracting(Site.Row::offset)
                 .containsExactly((1L << 30) + 2, 1L << 30, 1L << 30);
     }
 
@@ -169,8 +182,14 @@ class CutoverFaultsTest {
 
         interruptCutoverAt("the lag is 1 offset");
         kafka.start();
-        Await.until(LIMIT, "the controller to give up", () ->
-                cluster.node(view.awaitController(LIMIT, 1)).process().output().contains(name + " failed: its command was interrupted"));
+        Await.until(
+                LIMIT,
+                "the controller to give up",
+                () ->
+                        cluster.node(view.awaitController(LIMIT, 1))
+                                .process()
+                                .output()
+                                .contains(name + " failed: its command was interrupted"));
         assertThat(sizeLimit(source, topic).isDefault()).isTrue();
 
         run(Kind.CUTOVER);
@@ -178,10 +197,14 @@ class CutoverFaultsTest {
     }
 
     private void interruptCutoverAt(String progress) {
-        Step interrupt = new Step(progress, () -> {
-            throw new CancellationException();
-        });
-        assertThatThrownBy(() -> run(Kind.CUTOVER, interrupt)).hasCauseInstanceOf(CancellationException.class);
+        Step interrupt =
+                new Step(
+                        progress,
+                        () -> {
+                            throw new CancellationException();
+                        });
+        assertThatThrownBy(() -> run(Kind.CUTOVER, interrupt))
+                .hasCauseInstanceOf(CancellationException.class);
     }
 
     /** An action for the moment at which the progress first contains a text. */
@@ -190,13 +213,31 @@ class CutoverFaultsTest {
     /** Runs the switch to its end, which must pass all steps in their order. */
     private void run(Kind kind, Step... steps) {
         Deque<Step> remaining = new ArrayDeque<>(List.of(steps));
-        Request start = new Request(name, kind, Action.START, List.of(), false, OptionalLong.of(LIMIT.toMillis()));
-        try (AdminClient admin = AdminClient.connect(ConnectionConfig.builder().addresses(cluster.addresses()).requestTimeout(LIMIT).build())) {
-            Response result = admin.links().runSwitch(start, progress -> {
-                if (!remaining.isEmpty() && progress.toString().contains(remaining.getFirst().when)) {
-                    assertDoesNotThrow(remaining.removeFirst().action);
-                }
-            });
+        Request start =
+                new Request(
+                        name,
+                        kind,
+                        Action.START,
+                        List.of(),
+                        false,
+                        OptionalLong.of(LIMIT.toMillis()));
+        try (AdminClient admin =
+                AdminClient.connect(
+                        ConnectionConfig.builder()
+                                .addresses(cluster.addresses())
+                                .requestTimeout(LIMIT)
+                                .build())) {
+            Response result =
+                    admin.links()
+                            .runSwitch(
+                                    start,
+                                    progress -> {
+                                        if (!remaining.isEmpty()
+                                                && progress.toString()
+                                                        .contains(remaining.getFirst().when)) {
+                                            assertDoesNotThrow(remaining.removeFirst().action);
+                                        }
+                                    });
             assertThat(result.phase()).as(result.toString()).isEqualTo(Phase.DONE);
         }
         assertThat(remaining).isEmpty();
@@ -209,7 +250,10 @@ class CutoverFaultsTest {
             Await.until(LIMIT, "the source's ISR", () -> firstPartition(name).isr().size() == 3);
             return;
         }
-        int node = victim == Victim.CONTROLLER ? view.awaitController(LIMIT, 1) : view.leader(1, name, 0).orElseThrow();
+        int node =
+                victim == Victim.CONTROLLER
+                        ? view.awaitController(LIMIT, 1)
+                        : view.leader(1, name, 0).orElseThrow();
         cluster.node(node).kill9();
         cluster.startAgain(List.of(node));
         view.awaitAllInSync(LIMIT, node, name);
@@ -220,6 +264,13 @@ class CutoverFaultsTest {
     }
 
     private static TopicPartitionInfo firstPartition(String topic) throws Exception {
-        return requireNonNull(source.admin().describeTopics(List.of(topic)).allTopicNames().get().get(topic)).partitions().getFirst();
+        return requireNonNull(
+                        source.admin()
+                                .describeTopics(List.of(topic))
+                                .allTopicNames()
+                                .get()
+                                .get(topic))
+                .partitions()
+                .getFirst();
     }
 }

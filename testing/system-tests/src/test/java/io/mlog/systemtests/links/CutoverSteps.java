@@ -22,7 +22,8 @@ final class CutoverSteps {
     private CutoverSteps() {}
 
     /** A producer with one record in an open transaction, which holds a cutover at its fence. */
-    static KafkaProducer<byte[], byte[]> openTransaction(String address, Map<String, Object> login, String topic) throws Exception {
+    static KafkaProducer<byte[], byte[]> openTransaction(
+            String address, Map<String, Object> login, String topic) throws Exception {
         Map<String, Object> settings = new HashMap<>(login);
         settings.put("transactional.id", Site.unique("open"));
         settings.put("transaction.timeout.ms", 900_000);
@@ -35,17 +36,24 @@ final class CutoverSteps {
 
     /** Runs {@code mlog link cutover} on another thread. */
     static FutureTask<Ran> startCutover(Site target, String link) {
-        FutureTask<Ran> command = new FutureTask<>(() -> target.mlog("link", "cutover", link, "--yes", "--timeout", "10m"));
+        FutureTask<Ran> command =
+                new FutureTask<>(
+                        () -> target.mlog("link", "cutover", link, "--yes", "--timeout", "10m"));
         Thread.ofPlatform().daemon().start(command);
         return command;
     }
 
-    /** Writes one record to partition 0 with {@code acks=1} and no retry, and returns its offset. */
-    static long write(String address, Map<String, Object> login, String topic, int bytes) throws Exception {
+    /**
+     * Writes one record to partition 0 with {@code acks=1} and no retry, and returns its offset.
+     */
+    static long write(String address, Map<String, Object> login, String topic, int bytes)
+            throws Exception {
         Map<String, Object> settings = new HashMap<>(login);
         settings.putAll(Map.of("acks", "1", "retries", 0, "enable.idempotence", false));
         try (KafkaProducer<byte[], byte[]> producer = KafkaClients.producer(address, settings)) {
-            return producer.send(new ProducerRecord<>(topic, 0, null, new byte[bytes])).get().offset();
+            return producer.send(new ProducerRecord<>(topic, 0, null, new byte[bytes]))
+                    .get()
+                    .offset();
         }
     }
 
@@ -55,14 +63,20 @@ final class CutoverSteps {
 
     static ConfigEntry sizeLimit(Site site, String topic) throws Exception {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        return requireNonNull(site.admin().describeConfigs(List.of(resource)).all().get().get(resource)).get("max.message.bytes");
+        return requireNonNull(
+                        site.admin().describeConfigs(List.of(resource)).all().get().get(resource))
+                .get("max.message.bytes");
     }
 
     static void awaitSizeFence(Site source, String topic) {
-        Await.until(LIMIT, "the fence of " + topic, () -> sizeLimit(source, topic).value().equals("78"));
+        Await.until(
+                LIMIT,
+                "the fence of " + topic,
+                () -> sizeLimit(source, topic).value().equals("78"));
     }
 
     static void assertReadOnly(Site site, String topic) {
-        assertThatThrownBy(() -> write(site, topic)).hasCauseInstanceOf(NotEnoughReplicasException.class);
+        assertThatThrownBy(() -> write(site, topic))
+                .hasCauseInstanceOf(NotEnoughReplicasException.class);
     }
 }

@@ -58,7 +58,8 @@ class CutoverTest {
 
     @ParameterizedTest
     @EnumSource(KafkaRelease.class)
-    void theSizeFenceLetsATransactionCommitAndALateWriteIsAFinding(KafkaRelease release) throws Exception {
+    void theSizeFenceLetsATransactionCommitAndALateWriteIsAFinding(KafkaRelease release)
+            throws Exception {
         try (Site kafka = Site.at(ApacheKafka.shared(release).address())) {
             linkTopic(kafka);
             try (var open = openTransaction(kafka.address(), Map.of(), name)) {
@@ -67,9 +68,11 @@ class CutoverTest {
                 assertReadOnly(target, name);
                 kafka.commit(name, name, 0, 7);
                 open.commitTransaction();
-                assertThat(cutover.get().ok().out()).contains("set max.message.bytes=78", "--delete-config max.message.bytes");
+                assertThat(cutover.get().ok().out())
+                        .contains("set max.message.bytes=78", "--delete-config max.message.bytes");
             }
-            assertThatThrownBy(() -> write(kafka, name)).hasCauseInstanceOf(RecordTooLargeException.class);
+            assertThatThrownBy(() -> write(kafka, name))
+                    .hasCauseInstanceOf(RecordTooLargeException.class);
             target.assertCopy(kafka, name);
             assertThat(target.read(name, IsolationLevel.READ_COMMITTED)).hasSize(11);
             assertThat(target.committed(name).values()).containsExactly(7L);
@@ -77,7 +80,8 @@ class CutoverTest {
             assertThat(cutover("--yes").ok().out()).contains("already promoted");
             assertFails(cutover("--abort", "--yes"), "mlog link rollback");
 
-            assertThatThrownBy(() -> write(kafka.address(), Map.of(), name, 11)).hasCauseInstanceOf(RecordTooLargeException.class);
+            assertThatThrownBy(() -> write(kafka.address(), Map.of(), name, 11))
+                    .hasCauseInstanceOf(RecordTooLargeException.class);
             write(kafka.address(), Map.of(), name, 10);
             target.awaitOutput(name + "-0 offsets 12 to 12", "why", "cluster");
         }
@@ -88,8 +92,20 @@ class CutoverTest {
         linkTopic(source, "max.message.bytes=5000");
         try (var _ = openTransaction(source.address(), Map.of(), name)) {
             // On a busy machine, an earlier step may time out first.
-            String output = target.awaitOutput("open transaction at offset 10", "link", "cutover", name, "--yes", "--timeout", "2s");
-            assertThat(output).contains("--add-config max.message.bytes=5000", "timed out", "removed the fence");
+            String output =
+                    target.awaitOutput(
+                            "open transaction at offset 10",
+                            "link",
+                            "cutover",
+                            name,
+                            "--yes",
+                            "--timeout",
+                            "2s");
+            assertThat(output)
+                    .contains(
+                            "--add-config max.message.bytes=5000",
+                            "timed out",
+                            "removed the fence");
         }
         assertThat(sizeLimit(source, name).value()).isEqualTo("5000");
         assertThat(sizeLimit(target, name).value()).isEqualTo("5000");
@@ -115,9 +131,18 @@ class CutoverTest {
     @Test
     void withoutAFenceTheCutoverWaitsUntilTheProducersStop() throws Exception {
         linkTopic(source);
-        try (NumberWriter writer = new NumberWriter(name, new KafkaSink(source.address(), name), 100)) {
+        try (NumberWriter writer =
+                new NumberWriter(name, new KafkaSink(source.address(), name), 100)) {
             writer.awaitAcknowledged(LIMIT, 1);
-            target.awaitOutput("still receives writes", "link", "cutover", name, "--no-fence", "--yes", "--timeout", "1s");
+            target.awaitOutput(
+                    "still receives writes",
+                    "link",
+                    "cutover",
+                    name,
+                    "--no-fence",
+                    "--yes",
+                    "--timeout",
+                    "1s");
             assertReadOnly(target, name);
             writer.finish();
         }
@@ -136,9 +161,11 @@ class CutoverTest {
             Site.produce(producer, name + "-tied", 0, 1);
             producer.commitTransaction();
         }
-        assertFails(cutover("--topics", name, "--yes"), "share transactions with " + name + "-tied,");
+        assertFails(
+                cutover("--topics", name, "--yes"), "share transactions with " + name + "-tied,");
 
-        assertThat(cutover("--topics", name + ",.*-tied", "--yes").ok().out()).contains("still following the source: " + name + "-free");
+        assertThat(cutover("--topics", name + ",.*-tied", "--yes").ok().out())
+                .contains("still following the source: " + name + "-free");
         assertThat(cutover("--abort", "--yes").ok().out()).contains("nothing was changed");
         assertThat(sizeLimit(source, name).value()).isEqualTo("78");
         write(target, name + "-tied");
@@ -149,7 +176,8 @@ class CutoverTest {
     @Test
     void aPlanOrAMistakeChangesNothing() throws Exception {
         linkTopic(source, "message.timestamp.type=LogAppendTime");
-        assertThat(cutover("--dry-run").ok().out()).contains("undo: kafka-configs.sh", "LogAppendTime");
+        assertThat(cutover("--dry-run").ok().out())
+                .contains("undo: kafka-configs.sh", "LogAppendTime");
         assertThat(cutover("--dry-run", "--output", "json").ok().out()).contains("\"undo\":");
         assertFails(cutover(), "add --yes");
         assertFails(target.mlog("link", "failover", name), "add --yes");
@@ -158,7 +186,8 @@ class CutoverTest {
         assertFails(target.mlog("link", "cutover", "unknown", "--yes"), "does not exist");
         target.createTopic(name + "-taken", 1);
         source.createTopic(name + "-taken", 1);
-        target.awaitOutput("cannot synchronize " + name + "-taken", "link", "cutover", name, "--dry-run");
+        target.awaitOutput(
+                "cannot synchronize " + name + "-taken", "link", "cutover", name, "--dry-run");
         target.mlog("link", "pause", name).ok();
         assertFails(cutover("--yes"), "mlog link resume");
 
@@ -170,16 +199,28 @@ class CutoverTest {
     void describeNamesAnIdleTransactionAndAFailoverAbortsIt() throws Exception {
         linkTopic(source);
         try (var open = openTransaction(source.address(), Map.of(), name)) {
-            open.send(new ProducerRecord<>(name, 0, System.currentTimeMillis() - 600_000, null, new byte[1])).get();
+            open.send(
+                            new ProducerRecord<>(
+                                    name,
+                                    0,
+                                    System.currentTimeMillis() - 600_000,
+                                    null,
+                                    new byte[1]))
+                    .get();
             target.awaitCopy(source, name);
             target.awaitOutput("an open transaction in " + name + "-0", "link", "describe", name);
 
             assertThat(target.mlog("link", "failover", name, "--yes").ok().out())
-                    .contains("will be lost", name + "-0 at 12", "will be aborted in " + name + "-0", "rollback to Kafka will not be possible");
+                    .contains(
+                            "will be lost",
+                            name + "-0 at 12",
+                            "will be aborted in " + name + "-0",
+                            "rollback to Kafka will not be possible");
         }
         assertThat(write(target, name)).isEqualTo(13 + (1L << 30));
         assertThat(target.read(name, IsolationLevel.READ_COMMITTED)).hasSize(11);
-        assertThat(target.mlog("link", "failover", name, "--yes").ok().out()).contains("already promoted");
+        assertThat(target.mlog("link", "failover", name, "--yes").ok().out())
+                .contains("already promoted");
         assertThat(sizeLimit(source, name).isDefault()).isTrue();
     }
 
@@ -200,7 +241,9 @@ class CutoverTest {
     }
 
     private Ran cutover(String... options) throws Exception {
-        return target.mlog(Stream.concat(Stream.of("link", "cutover", name), Stream.of(options)).toArray(String[]::new));
+        return target.mlog(
+                Stream.concat(Stream.of("link", "cutover", name), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private static void assertFails(Ran ran, String text) {

@@ -1,8 +1,10 @@
 package io.mlog.systemtests.links;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ApacheKafka;
+import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.SecureFiles;
@@ -14,13 +16,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The progress of a link into a secure cluster, and who may manage it. */
 @Timeout(300)
 final class DescribeLinkTest {
     @Test
-    void progressIsShownOnlyWhileItIsKnownAndChangesNeedAlterAndAreAudited(@TempDir Path directory) throws Exception {
+    void progressIsShownOnlyWhileItIsKnownAndChangesNeedAlterAndAreAudited(@TempDir Path directory)
+            throws Exception {
         try (Site source = Site.at(ApacheKafka.shared().address());
                 BrokerProcess broker = BrokerProcess.in(directory.resolve("data"))) {
             SecureFiles files = SecureFiles.secure(directory.resolve("security"), broker);
@@ -36,33 +38,62 @@ final class DescribeLinkTest {
                     var _ = producer.send(new ProducerRecord<>(topic, new byte[10_000]));
                 }
             }
-            files.mlog("link", "create", "old", "--from", source.address(), "--topics", topic, "--limit", "100000").ok();
-            assertThat(awaitDescription(files, "time left")).containsPattern("copied +\\d\\d? %").containsPattern("lag +[1-9]").containsPattern("limit +100 KB/s");
+            files.mlog(
+                            "link",
+                            "create",
+                            "old",
+                            "--from",
+                            source.address(),
+                            "--topics",
+                            topic,
+                            "--limit",
+                            "100000")
+                    .ok();
+            assertThat(awaitDescription(files, "time left"))
+                    .containsPattern("copied +\\d\\d? %")
+                    .containsPattern("lag +[1-9]")
+                    .containsPattern("limit +100 KB/s");
 
             files.mlog("link", "alter", "old", "--limit", "none").ok();
             assertThat(awaitDescription(files, "100 %")).doesNotContain("time left", "limit");
             awaitDescription(files, "Nothing prevents a cutover");
-            assertThat(files.mlog("link", "list", "--output", "json").ok().out()).contains("\"copiedOffsets\":3000,\"lag\":0");
+            assertThat(files.mlog("link", "list", "--output", "json").ok().out())
+                    .contains("\"copiedOffsets\":3000,\"lag\":0");
 
             files.security("add-client", "--name", "viewer").ok();
-            files.mlog("acl", "add", "--user", "CN=viewer", "--operation", "DESCRIBE", "--cluster").ok();
-            assertThat(Commands.run(Site.LIMIT, files.as("viewer").with("link", "pause", "old")).err()).contains("not allowed to ALTER cluster");
-            assertThat(Commands.run(Site.LIMIT, files.as("viewer").with("link", "list")).ok().out()).containsPattern("following +1 +0 ");
+            files.mlog("acl", "add", "--user", "CN=viewer", "--operation", "DESCRIBE", "--cluster")
+                    .ok();
+            assertThat(
+                            Commands.run(
+                                            Site.LIMIT,
+                                            files.as("viewer").with("link", "pause", "old"))
+                                    .err())
+                    .contains("not allowed to ALTER cluster");
+            assertThat(Commands.run(Site.LIMIT, files.as("viewer").with("link", "list")).ok().out())
+                    .containsPattern("following +1 +0 ");
 
             files.mlog("link", "pause", "old").ok();
-            assertThat(awaitDescription(files, "paused")).containsPattern("lag +unknown").contains("A cutover is not possible yet");
+            assertThat(awaitDescription(files, "paused"))
+                    .containsPattern("lag +unknown")
+                    .contains("A cutover is not possible yet");
             for (String change : List.of("create", "alter", "pause")) {
-                Await.eventually(() -> broker.process().output().contains("\"what\":\"%s\",\"on\":\"link old\"".formatted(change)));
+                Await.eventually(() ->
+                        broker.process()
+                                .output()
+                                .contains("\"what\":\"%s\",\"on\":\"link old\"".formatted(change)));
             }
         }
     }
 
     private static String awaitDescription(SecureFiles files, String text) {
         AtomicReference<String> output = new AtomicReference<>("");
-        Await.until(Site.LIMIT, text, () -> {
-            output.set(files.mlog("link", "describe", "old").ok().out());
-            return output.toString().contains(text);
-        });
+        Await.until(
+                Site.LIMIT,
+                text,
+                () -> {
+                    output.set(files.mlog("link", "describe", "old").ok().out());
+                    return output.toString().contains(text);
+                });
         return output.toString();
     }
 }

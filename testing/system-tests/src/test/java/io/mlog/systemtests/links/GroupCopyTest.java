@@ -41,6 +41,7 @@ class GroupCopyTest {
 
     /** Of the test's link, topic and group. */
     private final String name = Site.unique("sync");
+
     private final TopicPartition first = new TopicPartition(name, 0);
 
     @BeforeAll
@@ -60,7 +61,8 @@ class GroupCopyTest {
 
     @ParameterizedTest
     @EnumSource(KafkaRelease.class)
-    void offsetsKeepTheirEpochAndMetadataUnlessTheyAreCapped(KafkaRelease release) throws Exception {
+    void offsetsKeepTheirEpochAndMetadataUnlessTheyAreCapped(KafkaRelease release)
+            throws Exception {
         try (Site kafka = Site.at(ApacheKafka.shared(release).address())) {
             link(kafka);
             TopicPartition second = new TopicPartition(name, 1);
@@ -68,12 +70,33 @@ class GroupCopyTest {
             // More than verify compares in one step.
             List<String> groups = IntStream.range(0, 130).mapToObj(i -> name + "-" + i).toList();
             for (String group : groups) {
-                kafka.admin().alterConsumerGroupOffsets(group, Map.of(first, exact, second, new OffsetAndMetadata(99, Optional.of(0), "ahead"))).all().get();
+                kafka.admin()
+                        .alterConsumerGroupOffsets(
+                                group,
+                                Map.of(
+                                        first,
+                                        exact,
+                                        second,
+                                        new OffsetAndMetadata(99, Optional.of(0), "ahead")))
+                        .all()
+                        .get();
             }
 
             for (String group : groups) {
-                Await.until(LIMIT, "the offsets of " + group, () -> target.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get()
-                        .equals(Map.of(first, exact, second, new OffsetAndMetadata(10, "ahead"))));
+                Await.until(
+                        LIMIT,
+                        "the offsets of " + group,
+                        () ->
+                                target.admin()
+                                        .listConsumerGroupOffsets(group)
+                                        .partitionsToOffsetAndMetadata()
+                                        .get()
+                                        .equals(
+                                                Map.of(
+                                                        first,
+                                                        exact,
+                                                        second,
+                                                        new OffsetAndMetadata(10, "ahead"))));
             }
             assertThat(verify().ok().out()).contains("20 records in 2 partitions", "130 groups");
         }
@@ -97,7 +120,10 @@ class GroupCopyTest {
         source.commit(staying, name, 0, 15);
         cluster.startAgain(List.of(1, 2));
 
-        Await.until(LIMIT, "the cutover offset", () -> target.committed(staying).equals(Map.of(first, 10L)));
+        Await.until(
+                LIMIT,
+                "the cutover offset",
+                () -> target.committed(staying).equals(Map.of(first, 10L)));
         verify().ok();
         assertThat(target.committed(name)).containsEntry(first, 2L);
     }
@@ -106,14 +132,29 @@ class GroupCopyTest {
     void anOffsetInAnOpenTransactionIsNotCopiedAndHoldsUpTheCutover() throws Exception {
         link(source);
         source.commit(name, name, 0, 3);
-        try (var producer = KafkaClients.producer(source.address(), Map.of("transactional.id", name, "transaction.timeout.ms", 900_000));
+        try (var producer =
+                        KafkaClients.producer(
+                                source.address(),
+                                Map.of(
+                                        "transactional.id",
+                                        name,
+                                        "transaction.timeout.ms",
+                                        900_000));
                 var consumer = KafkaClients.consumer(source.address(), Map.of("group.id", name))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.sendOffsetsToTransaction(Map.of(first, new OffsetAndMetadata(9)), consumer.groupMetadata());
+            producer.sendOffsetsToTransaction(
+                    Map.of(first, new OffsetAndMetadata(9)), consumer.groupMetadata());
             verify().ok();
             assertThat(target.committed(name)).containsEntry(first, 3L);
-            target.awaitOutput("has offsets in an open transaction", "link", "cutover", name, "--yes", "--timeout", "3s");
+            target.awaitOutput(
+                    "has offsets in an open transaction",
+                    "link",
+                    "cutover",
+                    name,
+                    "--yes",
+                    "--timeout",
+                    "3s");
             producer.commitTransaction();
         }
 
@@ -125,22 +166,37 @@ class GroupCopyTest {
     void aShareGroupContinuesAtItsStartOffsetAndReturnsWithARollback() throws Exception {
         link(source);
         for (long start : List.of(3L, 7L)) {
-            Await.until(LIMIT, "the source's share coordinator", () -> {
-                source.admin().alterShareGroupOffsets(name, Map.of(first, start, new TopicPartition(name, 1), -1L)).all().get();
-                return startOffset(source) == start;
-            });
+            Await.until(
+                    LIMIT,
+                    "the source's share coordinator",
+                    () -> {
+                        source.admin()
+                                .alterShareGroupOffsets(
+                                        name,
+                                        Map.of(first, start, new TopicPartition(name, 1), -1L))
+                                .all()
+                                .get();
+                        return startOffset(source) == start;
+                    });
             verify().ok();
             assertThat(startOffset(target)).isEqualTo(start);
         }
-        assertThat(target.mlog("link", "cutover", name, "--yes").ok().out()).contains("has no start offset in " + name + "-1");
+        assertThat(target.mlog("link", "cutover", name, "--yes").ok().out())
+                .contains("has no start offset in " + name + "-1");
 
         List<Long> received = new ArrayList<>();
-        try (var consumer = KafkaClients.shareConsumer(target.address(), Map.of("group.id", name))) {
+        try (var consumer =
+                KafkaClients.shareConsumer(target.address(), Map.of("group.id", name))) {
             consumer.subscribe(List.of(name));
-            Await.until(LIMIT, "the last record", () -> {
-                consumer.poll(Duration.ofMillis(100)).records(first).forEach(record -> received.add(record.offset()));
-                return received.contains(9L);
-            });
+            Await.until(
+                    LIMIT,
+                    "the last record",
+                    () -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .records(first)
+                                .forEach(record -> received.add(record.offset()));
+                        return received.contains(9L);
+                    });
             consumer.commitSync();
         }
         assertThat(received).containsExactly(7L, 8L, 9L);
@@ -152,16 +208,17 @@ class GroupCopyTest {
     void verifyPassesWhileTheSourceIsWrittenAndItsGroupCommits() throws Exception {
         link(source);
         AtomicBoolean done = new AtomicBoolean();
-        FutureTask<Integer> load = new FutureTask<>(() -> {
-            int next = 20;
-            try (var producer = KafkaClients.producer(source.address(), Map.of())) {
-                for (; !done.get(); next += 2) {
-                    Site.produce(producer, name, next, next + 2);
-                    source.commit(name, name, 0, next / 2 + 1);
-                }
-            }
-            return next;
-        });
+        FutureTask<Integer> load =
+                new FutureTask<>(() -> {
+                    int next = 20;
+                    try (var producer = KafkaClients.producer(source.address(), Map.of())) {
+                        for (; !done.get(); next += 2) {
+                            Site.produce(producer, name, next, next + 2);
+                            source.commit(name, name, 0, next / 2 + 1);
+                        }
+                    }
+                    return next;
+                });
         Thread.ofPlatform().daemon().start(load);
         try {
             Await.until(LIMIT, "the first commit", () -> !source.committed(name).isEmpty());
@@ -185,7 +242,12 @@ class GroupCopyTest {
 
         Ran paused = verify();
         assertThat(paused.exit()).isEqualTo(1);
-        assertThat(paused.out()).contains(name + "-0: the source ends at offset 11", name + "-new exists on the source", "and none here", "3 differences");
+        assertThat(paused.out())
+                .contains(
+                        name + "-0: the source ends at offset 11",
+                        name + "-new exists on the source",
+                        "and none here",
+                        "3 differences");
         assertThat(verify("--topics", "typo").err()).contains("has no topic that matches typo");
         target.mlog("link", "resume", name).ok();
         verify().ok();
@@ -194,7 +256,8 @@ class GroupCopyTest {
         Ran tried = verify();
         assertThat(tried.exit()).isEqualTo(1);
         assertThat(tried.out()).contains("and 9 here", "mlog group delete " + name);
-        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out()).contains("and 9 here");
+        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out())
+                .contains("and 9 here");
         target.mlog("group", "delete", name).ok();
         verify().ok();
         assertThat(target.committed(name)).containsEntry(first, 4L);
@@ -208,11 +271,17 @@ class GroupCopyTest {
     }
 
     private Ran verify(String... options) throws Exception {
-        return target.mlog(Stream.concat(Stream.of("link", "verify", name), Stream.of(options)).toArray(String[]::new));
+        return target.mlog(
+                Stream.concat(Stream.of("link", "verify", name), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private long startOffset(Site site) throws Exception {
-        var offsets = site.admin().listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec())).partitionsToOffsetInfo(name).get();
+        var offsets =
+                site.admin()
+                        .listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()))
+                        .partitionsToOffsetInfo(name)
+                        .get();
         return Objects.requireNonNull(offsets.get(first)).startOffset();
     }
 }

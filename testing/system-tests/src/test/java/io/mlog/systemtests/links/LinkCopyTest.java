@@ -32,7 +32,11 @@ final class LinkCopyTest {
     private static final String ALWAYS_DIRTY = "min.cleanable.dirty.ratio=0.001";
     private static final String SHORT_SEGMENTS = "segment.ms=1000";
 
-    private enum From { KAFKA, KAFKA_2_8, MLOG }
+    private enum From {
+        KAFKA,
+        KAFKA_2_8,
+        MLOG
+    }
 
     private BrokerProcess sourceBroker;
     private BrokerProcess broker;
@@ -41,8 +45,13 @@ final class LinkCopyTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        sourceBroker = BrokerProcess.in(directory.resolve("source")).flag("--compaction-check-interval-ms", "500");
-        broker = BrokerProcess.in(directory.resolve("target")).inSmallContainer().flag("--compaction-check-interval-ms", "3600000");
+        sourceBroker =
+                BrokerProcess.in(directory.resolve("source"))
+                        .flag("--compaction-check-interval-ms", "500");
+        broker =
+                BrokerProcess.in(directory.resolve("target"))
+                        .inSmallContainer()
+                        .flag("--compaction-check-interval-ms", "3600000");
         sourceBroker.start();
         broker.start();
         target = Site.at(broker.address());
@@ -56,8 +65,14 @@ final class LinkCopyTest {
     @AfterEach
     void theCopyThreadsEndWithTheLink() throws Exception {
         target.mlog("link", "delete", link, "--delete-topics", "--yes").ok();
-        Await.until(Site.LIMIT, "the end of the threads", () -> broker.threadNames().stream()
-                .noneMatch(name -> name.startsWith("mlog-link-fetch") || name.startsWith("mlog-link-copy")));
+        Await.until(
+                Site.LIMIT,
+                "the end of the threads",
+                () ->
+                        broker.threadNames().stream()
+                                .noneMatch(name ->
+                                        name.startsWith("mlog-link-fetch")
+                                                || name.startsWith("mlog-link-copy")));
     }
 
     @AfterAll
@@ -71,7 +86,14 @@ final class LinkCopyTest {
     @EnumSource
     void batchesAndBothIsolationLevelsMatchTheSource(From from) throws Exception {
         try (Site source = source(from);
-                KafkaProducer<byte[], byte[]> producer = KafkaClients.producer(source.address(), Map.of("transactional.id", link, "transaction.timeout.ms", 600_000))) {
+                KafkaProducer<byte[], byte[]> producer =
+                        KafkaClients.producer(
+                                source.address(),
+                                Map.of(
+                                        "transactional.id",
+                                        link,
+                                        "transaction.timeout.ms",
+                                        600_000))) {
             RawLog codecs = topic(source, "codecs", "max.message.bytes=20000000");
             RawLog compacted = topic(source, "compacted", COMPACT, ALWAYS_DIRTY, SHORT_SEGMENTS);
             RawLog trimmed = topic(source, "trimmed");
@@ -86,7 +108,11 @@ final class LinkCopyTest {
             trimmed.deleteBefore(25);
             emptied.deleteBefore(50);
             producer.initTransactions();
-            for (Runnable end : List.<Runnable>of(producer::commitTransaction, producer::abortTransaction, producer::flush)) {
+            for (Runnable end :
+                    List.<Runnable>of(
+                            producer::commitTransaction,
+                            producer::abortTransaction,
+                            producer::flush)) {
                 producer.beginTransaction();
                 Site.produce(producer, transactions.topic(), 0, 10);
                 end.run();
@@ -96,16 +122,24 @@ final class LinkCopyTest {
             target.link(link, source, link + "-.*");
 
             assertIdentical(codecs, compacted, trimmed, emptied, transactions);
-            assertThat(target.read(transactions.topic(), IsolationLevel.READ_COMMITTED)).hasSize(10);
+            assertThat(target.read(transactions.topic(), IsolationLevel.READ_COMMITTED))
+                    .hasSize(10);
             assertThat(target.read(trimmed.topic(), IsolationLevel.READ_UNCOMMITTED)).hasSize(25);
 
             producer.commitTransaction();
             emptied.writeBatch("lz4", 10);
             trimmed.deleteBefore(42);
 
-            Await.until(Site.LIMIT, "the commit", () -> target.read(transactions.topic(), IsolationLevel.READ_COMMITTED).size() == 20);
+            Await.until(
+                    Site.LIMIT,
+                    "the commit",
+                    () ->
+                            target.read(transactions.topic(), IsolationLevel.READ_COMMITTED).size()
+                                    == 20);
             assertIdentical(trimmed, emptied, transactions);
-            assertThat(sourceBroker.threadNames()).as("a broker without links").noneMatch(name -> name.contains("link") || name.startsWith("kafka-admin"));
+            assertThat(sourceBroker.threadNames())
+                    .as("a broker without links")
+                    .noneMatch(name -> name.contains("link") || name.startsWith("kafka-admin"));
         }
     }
 
@@ -115,7 +149,14 @@ final class LinkCopyTest {
         try (Site source = source(from)) {
             RawLog recreated = topic(source, "recreated");
             RawLog overtaken = topic(source, "overtaken");
-            RawLog lagging = topic(source, "lagging", COMPACT, ALWAYS_DIRTY, SHORT_SEGMENTS, "delete.retention.ms=100");
+            RawLog lagging =
+                    topic(
+                            source,
+                            "lagging",
+                            COMPACT,
+                            ALWAYS_DIRTY,
+                            SHORT_SEGMENTS,
+                            "delete.retention.ms=100");
             RawLog healthy = topic(source, "healthy", COMPACT, ALWAYS_DIRTY, SHORT_SEGMENTS);
             for (RawLog log : List.of(recreated, overtaken, lagging, healthy)) {
                 log.writeBatch("none", 10);
@@ -141,12 +182,18 @@ final class LinkCopyTest {
             healthy.awaitCompactionOf(19);
             target.mlog("link", "resume", link).ok();
 
-            target.awaitOutput("deleted offsets 10 to 19 of " + overtaken.partition(), "why", "cluster");
-            target.awaitOutput(lagging.partition() + " has lagged for longer than delete.retention.ms=100", "why", "cluster");
+            target.awaitOutput(
+                    "deleted offsets 10 to 19 of " + overtaken.partition(), "why", "cluster");
+            target.awaitOutput(
+                    lagging.partition() + " has lagged for longer than delete.retention.ms=100",
+                    "why",
+                    "cluster");
             awaitMetric("mlog_link_partitions{link=\"%s\",state=\"stopped\"} 3.0");
             target.awaitCopy(source, healthy.topic());
             for (RawLog log : List.of(recreated, overtaken, lagging)) {
-                assertThat(target.read(log.topic(), IsolationLevel.READ_UNCOMMITTED)).hasSize(10).allMatch(row -> row.offset() < 10);
+                assertThat(target.read(log.topic(), IsolationLevel.READ_UNCOMMITTED))
+                        .hasSize(10)
+                        .allMatch(row -> row.offset() < 10);
             }
 
             target.mlog("link", "recopy", link, "--topics", overtaken.topic(), "--yes").ok();
@@ -164,16 +211,29 @@ final class LinkCopyTest {
                 for (String codec : List.of("none", "gzip", "snappy", "lz4")) {
                     log.writeBatch(codec, 5_000);
                 }
-                assertThat(log.batches()).allMatch(batch -> batch.magic() == (log.equals(v0) ? 0 : 1));
+                assertThat(log.batches())
+                        .allMatch(batch -> batch.magic() == (log.equals(v0) ? 0 : 1));
                 target.assertCopy(source, log.topic());
             }
 
-            AlterConfigOp upgrade = new AlterConfigOp(new ConfigEntry("message.format.version", "2.8"), AlterConfigOp.OpType.SET);
-            source.admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, v1.topic()), List.of(upgrade))).all().get();
-            Await.until(Site.LIMIT, "a batch in format v2", () -> {
-                v1.writeBatch("lz4", 10);
-                return v1.batches().getLast().magic() == 2;
-            });
+            AlterConfigOp upgrade =
+                    new AlterConfigOp(
+                            new ConfigEntry("message.format.version", "2.8"),
+                            AlterConfigOp.OpType.SET);
+            source.admin()
+                    .incrementalAlterConfigs(
+                            Map.of(
+                                    new ConfigResource(ConfigResource.Type.TOPIC, v1.topic()),
+                                    List.of(upgrade)))
+                    .all()
+                    .get();
+            Await.until(
+                    Site.LIMIT,
+                    "a batch in format v2",
+                    () -> {
+                        v1.writeBatch("lz4", 10);
+                        return v1.batches().getLast().magic() == 2;
+                    });
             target.assertCopy(source, v1.topic());
         }
     }
@@ -184,7 +244,17 @@ final class LinkCopyTest {
             RawLog log = topic(source, "limited");
             log.writeBatch("none", 90_000);
             log.writeBatch("none", 90_000);
-            target.mlog("link", "create", link, "--from", source.address(), "--topics", log.topic(), "--limit", "1024").ok();
+            target.mlog(
+                            "link",
+                            "create",
+                            link,
+                            "--from",
+                            source.address(),
+                            "--topics",
+                            log.topic(),
+                            "--limit",
+                            "1024")
+                    .ok();
             awaitMetric("mlog_link_lag_offsets{link=\"%s\"} 10.0");
             log.writeBatch("none", 10);
             awaitMetric("mlog_link_lag_offsets{link=\"%s\"} 20.0");
@@ -214,7 +284,10 @@ final class LinkCopyTest {
     private void assertIdentical(RawLog... logs) throws Exception {
         for (RawLog log : logs) {
             RawLog copy = new RawLog(target, log.topic());
-            Await.until(Site.LIMIT, "the log start of " + log.topic(), () -> copy.start() == log.start());
+            Await.until(
+                    Site.LIMIT,
+                    "the log start of " + log.topic(),
+                    () -> copy.start() == log.start());
             target.assertCopy(log.site(), log.topic());
             assertThat(copy.batches()).as(log.topic()).isEqualTo(log.batches());
         }
@@ -222,13 +295,21 @@ final class LinkCopyTest {
 
     private void awaitMetric(String line) {
         String expected = line.replace("%s", link);
-        Await.until(Site.LIMIT, expected, () -> {
-            List<String> lines = broker.http("/metrics").body().lines().filter(each -> each.startsWith("mlog_link")).toList();
-            if (!lines.contains(expected)) {
-                throw new IllegalStateException("the metrics are " + lines);
-            }
-            return true;
-        });
+        Await.until(
+                Site.LIMIT,
+                expected,
+                () -> {
+                    List<String> lines =
+                            broker.http("/metrics")
+                                    .body()
+                                    .lines()
+                                    .filter(each -> each.startsWith("mlog_link"))
+                                    .toList();
+                    if (!lines.contains(expected)) {
+                        throw new IllegalStateException("the metrics are " + lines);
+                    }
+                    return true;
+                });
     }
 
     private RawLog topic(Site source, String suffix, String... configs) throws Exception {
@@ -237,10 +318,11 @@ final class LinkCopyTest {
     }
 
     private Site source(From from) throws Exception {
-        return Site.at(switch (from) {
-            case KAFKA -> ApacheKafka.shared().address();
-            case KAFKA_2_8 -> ApacheKafka.shared(KafkaRelease.OLDEST).address();
-            case MLOG -> sourceBroker.address();
-        });
+        return Site.at(
+                switch (from) {
+                    case KAFKA -> ApacheKafka.shared().address();
+                    case KAFKA_2_8 -> ApacheKafka.shared(KafkaRelease.OLDEST).address();
+                    case MLOG -> sourceBroker.address();
+                });
     }
 }

@@ -27,7 +27,8 @@ final class LinkLifecycleTest {
 
     @ParameterizedTest
     @EnumSource(KafkaRelease.class)
-    void aLinkFollowsTopicsPartitionsAndEffectiveConfigsButNoDeletion(KafkaRelease release) throws Exception {
+    void aLinkFollowsTopicsPartitionsAndEffectiveConfigsButNoDeletion(KafkaRelease release)
+            throws Exception {
         String prefix = Site.unique("life");
         String orders = prefix + "-orders";
         String later = prefix + "-later";
@@ -35,9 +36,11 @@ final class LinkLifecycleTest {
         try (BrokerProcess broker = started("target");
                 Site source = Site.at(ApacheKafka.shared(release).address());
                 Site target = Site.at(broker.address())) {
-            source.createTopic(orders, 1, "segment.ms=999000", "unclean.leader.election.enable=true");
+            source.createTopic(
+                    orders, 1, "segment.ms=999000", "unclean.leader.election.enable=true");
             source.produce(orders, 0, 5);
-            String create = "create old --from %s --topics %s.*".formatted(source.address(), prefix);
+            String create =
+                    "create old --from %s --topics %s.*".formatted(source.address(), prefix);
 
             assertThat(link(target, create + " --dry-run").ok().out())
                     .containsPattern("topics: 1 of \\d+, with 1 partition")
@@ -56,25 +59,43 @@ final class LinkLifecycleTest {
             source.createTopic(taken, 2);
             source.createTopic(later, 1);
             source.produce(later, 0, 3);
-            source.admin().createPartitions(Map.of(orders, NewPartitions.increaseTo(3))).all().get();
-            AlterConfigOp reset = new AlterConfigOp(new ConfigEntry("segment.ms", ""), AlterConfigOp.OpType.DELETE);
-            source.admin().incrementalAlterConfigs(Map.of(resource(orders), List.of(reset))).all().get();
-            Await.until(Site.LIMIT, "the new partitions and the default config",
-                    () -> target.ends(orders).size() == 3 && config(target, orders, "segment.ms").equals("604800000"));
+            source.admin()
+                    .createPartitions(Map.of(orders, NewPartitions.increaseTo(3)))
+                    .all()
+                    .get();
+            AlterConfigOp reset =
+                    new AlterConfigOp(
+                            new ConfigEntry("segment.ms", ""), AlterConfigOp.OpType.DELETE);
+            source.admin()
+                    .incrementalAlterConfigs(Map.of(resource(orders), List.of(reset)))
+                    .all()
+                    .get();
+            Await.until(
+                    Site.LIMIT,
+                    "the new partitions and the default config",
+                    () ->
+                            target.ends(orders).size() == 3
+                                    && config(target, orders, "segment.ms").equals("604800000"));
             source.produce(orders, 5, 11);
             target.assertCopy(source, orders);
             target.assertCopy(source, later);
-            target.awaitOutput("'%s' already exists in this cluster".formatted(taken), "why", "cluster");
+            target.awaitOutput(
+                    "'%s' already exists in this cluster".formatted(taken), "why", "cluster");
 
             source.admin().deleteTopics(List.of(later)).all().get();
-            target.awaitOutput("the source has deleted topic '%s'".formatted(later), "why", "cluster");
+            target.awaitOutput(
+                    "the source has deleted topic '%s'".formatted(later), "why", "cluster");
             assertThat(target.read(later, IsolationLevel.READ_COMMITTED)).hasSize(3);
 
             assertRejected(target, "delete old --yes", "--delete-topics");
             assertRejected(target, "delete old --delete-topics", "add --yes");
-            assertThat(link(target, "delete old --delete-topics --yes").ok().out()).contains(later, "is deleted");
-            assertThat(link(target, "delete old --delete-topics --yes").ok().out()).contains("does not exist");
-            assertThat(target.admin().listTopics().names().get()).contains(taken).doesNotContain(orders, later);
+            assertThat(link(target, "delete old --delete-topics --yes").ok().out())
+                    .contains(later, "is deleted");
+            assertThat(link(target, "delete old --delete-topics --yes").ok().out())
+                    .contains("does not exist");
+            assertThat(target.admin().listTopics().names().get())
+                    .contains(taken)
+                    .doesNotContain(orders, later);
             assertThat(source.read(orders, IsolationLevel.READ_COMMITTED)).hasSize(11);
         }
     }
@@ -93,19 +114,26 @@ final class LinkLifecycleTest {
 
             assertRejected(target, "create old", "add --from");
             assertRejected(target, "create old --from 127.0.0.1", "is not HOST:PORT");
-            assertRejected(target, "create old --from 127.0.0.1:" + Ports.firstOfFree(1), "does not respond");
+            assertRejected(
+                    target,
+                    "create old --from 127.0.0.1:" + Ports.firstOfFree(1),
+                    "does not respond");
             assertRejected(target, "create old --from " + target.address(), "linked to itself");
             assertRejected(target, "create a/b" + from, "a link name must");
-            assertRejected(target, "create old --topics *" + from, "not a valid regular expression");
+            assertRejected(
+                    target, "create old --topics *" + from, "not a valid regular expression");
             assertRejected(target, "create old --limit 5Mb" + from, "must be bytes per second");
             assertRejected(target, "create old" + from, "'taken' already exists in this cluster");
             assertRejected(target, "pause old", "does not exist");
-            assertThat(link(target, "create old --topics orders,pay*" + from).ok().out()).containsPattern("match no topic.*: pay\\*");
+            assertThat(link(target, "create old --topics orders,pay*" + from).ok().out())
+                    .containsPattern("match no topic.*: pay\\*");
             target.awaitCopy(source, "orders");
 
             assertRejected(target, "create old --topics payments" + from, "mlog link alter");
-            assertRejected(target, "create second --topics orders" + from, "already belongs to link old");
-            assertRejected(source, "create back --topics orders --from " + target.address(), "cycle");
+            assertRejected(
+                    target, "create second --topics orders" + from, "already belongs to link old");
+            assertRejected(
+                    source, "create back --topics orders --from " + target.address(), "cycle");
             assertRejected(target, "alter old", "nothing to change");
             assertRejected(target, "alter old --from " + target.address(), "belongs to cluster");
             assertRejected(target, "alter old --topics .*", "'taken' already exists");
@@ -113,17 +141,26 @@ final class LinkLifecycleTest {
             link(target, "pause old --dry-run").ok();
             assertThat(link(target, "pause old").ok().out()).contains("is paused");
             assertThat(link(target, "pause old").ok().out()).contains("nothing was changed");
-            assertThat(link(target, "alter old --topics .* --exclude taken --limit 1.5MB").ok().out()).contains("1.5 MB/s");
+            assertThat(
+                            link(target, "alter old --topics .* --exclude taken --limit 1.5MB")
+                                    .ok()
+                                    .out())
+                    .contains("1.5 MB/s");
             assertThat(link(target, "describe old").ok().out()).contains("paused");
             source.produce("payments", 0, 3);
             link(target, "resume old").ok();
             target.assertCopy(source, "payments");
 
             first.kill9();
-            assertThat(link(target, "alter old --limit none").ok().out()).contains("remove the bandwidth limit");
+            assertThat(link(target, "alter old --limit none").ok().out())
+                    .contains("remove the bandwidth limit");
             link(target, "delete old --delete-topics --yes").ok();
-            Await.until(Site.LIMIT, "the link's clients to close",
-                    () -> second.threadNames().stream().noneMatch(it -> it.startsWith("kafka-admin")));
+            Await.until(
+                    Site.LIMIT,
+                    "the link's clients to close",
+                    () ->
+                            second.threadNames().stream()
+                                    .noneMatch(it -> it.startsWith("kafka-admin")));
 
             String unreachable = "127.0.0.1:" + Ports.firstOfFree(1);
             first.flag("--advertise-client-addr", unreachable).start();
@@ -148,7 +185,15 @@ final class LinkLifecycleTest {
     }
 
     private static String config(Site site, String topic, String name) throws Exception {
-        return site.admin().describeConfigs(List.of(resource(topic))).all().get().values().iterator().next().get(name).value();
+        return site.admin()
+                .describeConfigs(List.of(resource(topic)))
+                .all()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .get(name)
+                .value();
     }
 
     private static ConfigResource resource(String topic) {

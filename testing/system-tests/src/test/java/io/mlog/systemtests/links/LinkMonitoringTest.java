@@ -69,10 +69,14 @@ final class LinkMonitoringTest {
                         "infra/grafana-dashboard.json",
                         "docs/operations/cluster-links.md",
                         "docs/operations/monitoring.md")) {
-            assertThat(Pattern.compile("mlog_link_\\w+").matcher(Files.readString(Checkout.root().resolve(file))).results())
+            assertThat(
+                            Pattern.compile("mlog_link_\\w+")
+                                    .matcher(Files.readString(Checkout.root().resolve(file)))
+                                    .results())
                     .as(file)
                     .isNotEmpty()
-                    .allSatisfy(name -> assertThat(page).contains("\n" + name.group() + "{link=\"old\""));
+                    .allSatisfy(name ->
+                            assertThat(page).contains("\n" + name.group() + "{link=\"old\""));
         }
     }
 

@@ -22,13 +22,19 @@ final class LinkPagesTest {
     private static final String TOPIC = "orders";
 
     @Test
-    void aMigrationFromKafkaAndItsRollbackDeliverEveryRecordOnce(@TempDir Path folder) throws Exception {
+    void aMigrationFromKafkaAndItsRollbackDeliverEveryRecordOnce(@TempDir Path folder)
+            throws Exception {
         try (ApacheKafka kafkaBroker = ApacheKafka.in(folder.resolve("kafka")).start();
                 BrokerProcess mlogBroker = started(folder.resolve("mlog"));
                 Site kafka = Site.at(kafkaBroker.address());
                 Site mlog = Site.at(mlogBroker.address())) {
             PrintedCommands page =
-                    new PrintedCommands("getting-started/moving-from-kafka.md", "kafka-1:9092", kafka, mlog, folder);
+                    new PrintedCommands(
+                            "getting-started/moving-from-kafka.md",
+                            "kafka-1:9092",
+                            kafka,
+                            mlog,
+                            folder);
             kafka.createTopic(TOPIC, 3);
             kafka.produce(TOPIC, 0, 1000);
             assertGroupReads(kafka, 0, 1000);
@@ -62,7 +68,8 @@ final class LinkPagesTest {
                 Site primary = Site.at(first.address());
                 Site standby = Site.at(second.address())) {
             PrintedCommands page =
-                    new PrintedCommands("operations/cluster-links.md", "log1:9094", primary, standby, folder);
+                    new PrintedCommands(
+                            "operations/cluster-links.md", "log1:9094", primary, standby, folder);
             primary.createTopic(TOPIC, 3);
             primary.produce(TOPIC, 0, 30);
             page.run("create");
@@ -85,18 +92,35 @@ final class LinkPagesTest {
 
     /** Starts a member of the group, which must receive exactly these numbers, and commits. */
     private static void assertGroupReads(Site site, int from, int to) {
-        Map<String, Object> settings = Map.of("group.id", "billing", "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
+        Map<String, Object> settings =
+                Map.of(
+                        "group.id",
+                        "billing",
+                        "auto.offset.reset",
+                        "earliest",
+                        "fetch.max.wait.ms",
+                        50);
         List<Integer> read = new ArrayList<>();
-        try (KafkaConsumer<byte[], byte[]> consumer = KafkaClients.consumer(site.address(), settings)) {
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                KafkaClients.consumer(site.address(), settings)) {
             consumer.subscribe(List.of(TOPIC));
-            Await.until(Site.LIMIT, "the numbers up to " + to, () -> {
-                consumer.poll(Duration.ofMillis(200))
-                        .forEach(record -> read.add(Integer.valueOf(new String(record.value(), StandardCharsets.UTF_8))));
-                return read.size() >= to - from;
-            });
+            Await.until(
+                    Site.LIMIT,
+                    "the numbers up to " + to,
+                    () -> {
+                        consumer.poll(Duration.ofMillis(200))
+                                .forEach(record ->
+                                        read.add(
+                                                Integer.valueOf(
+                                                        new String(
+                                                                record.value(),
+                                                                StandardCharsets.UTF_8))));
+                        return read.size() >= to - from;
+                    });
             consumer.commitSync();
         }
-        assertThat(read.stream().sorted().toList()).isEqualTo(IntStream.range(from, to).boxed().toList());
+        assertThat(read.stream().sorted().toList())
+                .isEqualTo(IntStream.range(from, to).boxed().toList());
     }
 
     private static BrokerProcess started(Path dataDir) throws Exception {

@@ -31,7 +31,9 @@ final class PrintedCommands {
             throws IOException {
         Tools.requireOrSkip("script");
         String text = Files.readString(Checkout.root().resolve("docs").resolve(page));
-        COMMAND.matcher(text.replace(printedAddress, source.address())).results().forEach(remaining::add);
+        COMMAND.matcher(text.replace(printedAddress, source.address()))
+                .results()
+                .forEach(remaining::add);
         this.target = target;
         this.yes = Files.writeString(folder.resolve("yes"), "y\n");
     }
@@ -50,7 +52,10 @@ final class PrintedCommands {
         String output = Commands.run(Site.LIMIT, asks ? terminal.from(yes) : terminal).ok().out();
         assertThat(comparable(output.replace("[y/N] ", "[y/N] y\n")))
                 .as(command)
-                .matches("(?s)" + Pattern.quote(comparable(step.group(2))).replace("...\n", "\\E.*\\Q"));
+                .matches(
+                        "(?s)"
+                                + Pattern.quote(comparable(step.group(2)))
+                                        .replace("...\n", "\\E.*\\Q"));
     }
 
     void assertAllWereRun() {

@@ -35,11 +35,18 @@ record RawLog(Site site, String topic) {
     }
 
     long start() throws Exception {
-        return site.admin().listOffsets(Map.of(partition(), OffsetSpec.earliest())).partitionResult(partition()).get().offset();
+        return site.admin()
+                .listOffsets(Map.of(partition(), OffsetSpec.earliest()))
+                .partitionResult(partition())
+                .get()
+                .offset();
     }
 
     void deleteBefore(long offset) throws Exception {
-        site.admin().deleteRecords(Map.of(partition(), RecordsToDelete.beforeOffset(offset))).all().get();
+        site.admin()
+                .deleteRecords(Map.of(partition(), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
     }
 
     /** The batches with records. Two batches are equal if all their bytes are. */
@@ -48,9 +55,24 @@ record RawLog(Site site, String topic) {
         long end = Collections.max(site.ends(topic).values());
         try (KafkaConnection connection = connect()) {
             for (long offset = start(); offset < end; ) {
-                var wanted = new FetchRequestData.FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
-                var request = new FetchRequestData().setTopics(List.of(new FetchRequestData.FetchTopic().setTopic(topic).setPartitions(List.of(wanted))));
-                var data = connection.call(request, 12, FetchResponseData.class).responses().getFirst().partitions().getFirst();
+                var wanted =
+                        new FetchRequestData.FetchPartition()
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(1 << 20);
+                var request =
+                        new FetchRequestData()
+                                .setTopics(
+                                        List.of(
+                                                new FetchRequestData.FetchTopic()
+                                                        .setTopic(topic)
+                                                        .setPartitions(List.of(wanted))));
+                var data =
+                        connection
+                                .call(request, 12, FetchResponseData.class)
+                                .responses()
+                                .getFirst()
+                                .partitions()
+                                .getFirst();
                 assertThat(FetchResponse.recordsSize(data)).as("%s", data).isPositive();
                 for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
                     batches.add(batch);
@@ -68,8 +90,22 @@ record RawLog(Site site, String topic) {
         try (KafkaConnection connection = connect()) {
             for (int each = 0; each < epoch; each++) {
                 var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
-                request.topics().add(new OffsetForLeaderTopic().setTopic(topic).setPartitions(List.of(new OffsetForLeaderPartition().setLeaderEpoch(each))));
-                ends.add(connection.call(request, 3, OffsetForLeaderEpochResponseData.class).topics().find(topic).partitions().getFirst().endOffset());
+                request.topics()
+                        .add(
+                                new OffsetForLeaderTopic()
+                                        .setTopic(topic)
+                                        .setPartitions(
+                                                List.of(
+                                                        new OffsetForLeaderPartition()
+                                                                .setLeaderEpoch(each))));
+                ends.add(
+                        connection
+                                .call(request, 3, OffsetForLeaderEpochResponseData.class)
+                                .topics()
+                                .find(topic)
+                                .partitions()
+                                .getFirst()
+                                .endOffset());
             }
         }
         return ends;
@@ -77,12 +113,28 @@ record RawLog(Site site, String topic) {
 
     /** Writes one batch whose records have the keys from 0 to 9. */
     void writeBatch(String codec, int valueBytes) throws Exception {
-        Map<String, Object> settings = Map.of("compression.type", codec, "linger.ms", 60_000, "enable.idempotence", false,
-                "batch.size", 20 * valueBytes + 1024, "max.request.size", 30 << 20);
-        try (KafkaProducer<byte[], byte[]> producer = KafkaClients.producer(site.address(), settings)) {
+        Map<String, Object> settings =
+                Map.of(
+                        "compression.type",
+                        codec,
+                        "linger.ms",
+                        60_000,
+                        "enable.idempotence",
+                        false,
+                        "batch.size",
+                        20 * valueBytes + 1024,
+                        "max.request.size",
+                        30 << 20);
+        try (KafkaProducer<byte[], byte[]> producer =
+                KafkaClients.producer(site.address(), settings)) {
             List<Future<?>> sent = new ArrayList<>();
             for (int key = 0; key < 10; key++) {
-                sent.add(producer.send(new ProducerRecord<>(topic, Integer.toString(key).getBytes(UTF_8), new byte[valueBytes])));
+                sent.add(
+                        producer.send(
+                                new ProducerRecord<>(
+                                        topic,
+                                        Integer.toString(key).getBytes(UTF_8),
+                                        new byte[valueBytes])));
             }
             producer.flush();
             for (Future<?> each : sent) {
@@ -91,18 +143,28 @@ record RawLog(Site site, String topic) {
         }
     }
 
-    /** Writes records with new keys, which roll the segment, until compaction removes the offset. */
+    /**
+     * Writes records with new keys, which roll the segment, until compaction removes the offset.
+     */
     void awaitCompactionOf(long offset) {
         AtomicInteger key = new AtomicInteger(1000);
-        try (KafkaProducer<byte[], byte[]> producer = KafkaClients.producer(site.address(), Map.of())) {
-            Await.until(Site.LIMIT, "the compaction of " + topic, () -> {
-                Site.produce(producer, topic, key.get(), key.incrementAndGet());
-                return batches().stream().noneMatch(batch -> batch.baseOffset() <= offset && offset <= batch.lastOffset());
-            });
+        try (KafkaProducer<byte[], byte[]> producer =
+                KafkaClients.producer(site.address(), Map.of())) {
+            Await.until(
+                    Site.LIMIT,
+                    "the compaction of " + topic,
+                    () -> {
+                        Site.produce(producer, topic, key.get(), key.incrementAndGet());
+                        return batches().stream()
+                                .noneMatch(batch ->
+                                        batch.baseOffset() <= offset
+                                                && offset <= batch.lastOffset());
+                    });
         }
     }
 
     private KafkaConnection connect() throws IOException {
-        return new KafkaConnection(Integer.parseInt(site.address().substring(site.address().lastIndexOf(':') + 1)));
+        return new KafkaConnection(
+                Integer.parseInt(site.address().substring(site.address().lastIndexOf(':') + 1)));
     }
 }

@@ -38,7 +38,10 @@ final class ReadOnlyTopicTest {
             second.start();
             try (Site source = Site.at(first.address());
                     Site target = Site.at(second.address());
-                    KafkaProducer<byte[], byte[]> early = KafkaClients.producer(second.address(), Map.of("delivery.timeout.ms", Integer.MAX_VALUE));
+                    KafkaProducer<byte[], byte[]> early =
+                            KafkaClients.producer(
+                                    second.address(),
+                                    Map.of("delivery.timeout.ms", Integer.MAX_VALUE));
                     Closeable _ = () -> early.close(Duration.ZERO)) {
                 source.createTopic("orders", 1);
                 source.produce("orders", 0, 5);
@@ -47,9 +50,13 @@ final class ReadOnlyTopicTest {
 
                 var waiting = early.send(new ProducerRecord<>("orders", new byte[1]));
                 assertRejectsWrites(target, Files.writeString(dir.resolve("input"), "a\n"));
-                assertThatThrownBy(() -> deleteBefore(target, 2)).hasCauseInstanceOf(PolicyViolationException.class);
+                assertThatThrownBy(() -> deleteBefore(target, 2))
+                        .hasCauseInstanceOf(PolicyViolationException.class);
                 deleteBefore(source, 3);
-                Await.until(Site.LIMIT, "the source's log start offset", () -> target.read("orders", IsolationLevel.READ_UNCOMMITTED).size() == 2);
+                Await.until(
+                        Site.LIMIT,
+                        "the source's log start offset",
+                        () -> target.read("orders", IsolationLevel.READ_UNCOMMITTED).size() == 2);
 
                 first.kill9();
                 target.mlog("link", "failover", "old", "--yes").ok();
@@ -62,7 +69,11 @@ final class ReadOnlyTopicTest {
     private static void assertRejectsWrites(Site target, Path input) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpRequest post =
-                    HttpRequest.newBuilder(URI.create("http://" + target.address() + "/v1/topics/orders/records"))
+                    HttpRequest.newBuilder(
+                                    URI.create(
+                                            "http://"
+                                                    + target.address()
+                                                    + "/v1/topics/orders/records"))
                             .header("Content-Type", "application/json")
                             .POST(HttpRequest.BodyPublishers.ofString("{}"))
                             .build();
@@ -78,6 +89,12 @@ final class ReadOnlyTopicTest {
     }
 
     private static void deleteBefore(Site site, long offset) throws Exception {
-        site.admin().deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(offset))).all().get();
+        site.admin()
+                .deleteRecords(
+                        Map.of(
+                                new TopicPartition("orders", 0),
+                                RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
     }
 }

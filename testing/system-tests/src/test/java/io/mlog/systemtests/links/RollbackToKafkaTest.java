@@ -70,7 +70,10 @@ class RollbackToKafkaTest {
             cutOver(mlog, old, topic);
             mlog.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(3))).all().get();
             for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {
-                try (var producer = KafkaClients.producer(mlog.address(), Map.of("transactional.id", topic, "compression.type", codec))) {
+                try (var producer =
+                        KafkaClients.producer(
+                                mlog.address(),
+                                Map.of("transactional.id", topic, "compression.type", codec))) {
                     producer.initTransactions();
                     producer.beginTransaction();
                     Site.produce(producer, topic, 0, codec.equals("none") ? 1800 : 3);
@@ -88,13 +91,19 @@ class RollbackToKafkaTest {
 
             Ran unconfirmed = mlog.mlog("link", "rollback", topic);
             assertThat(unconfirmed.exit()).isEqualTo(1);
-            assertThat(unconfirmed.out()).contains("remove the fence", "raise the partition count", "undo: ", "are not returned");
+            assertThat(unconfirmed.out())
+                    .contains(
+                            "remove the fence",
+                            "raise the partition count",
+                            "undo: ",
+                            "are not returned");
             assertThat(old.ends(topic).values()).containsExactly(5L, 5L);
 
             rollBack(mlog).ok();
             assertReturned(mlog, old, topic);
             assertThat(old.committed(topic)).isEqualTo(Map.of(new TopicPartition(topic, 0), 700L));
-            assertThat(old.committed(topic + "-new")).isEqualTo(Map.of(new TopicPartition(topic, 2), 800L));
+            assertThat(old.committed(topic + "-new"))
+                    .isEqualTo(Map.of(new TopicPartition(topic, 2), 800L));
             RollbackToMlogTest.assertReadOnly(mlog, topic);
 
             write(old, 10_000);
@@ -111,7 +120,9 @@ class RollbackToKafkaTest {
         RollbackToMlogTest.register(broker, "added", "string");
         rollBack(mlog).ok();
         assertReturned(mlog, kafka, SCHEMAS);
-        assertThat(kafka.read(SCHEMAS, READ_COMMITTED)).extracting(Site.Row::value).anyMatch(value -> String.valueOf(value).contains("\"subject\":\"added\""));
+        assertThat(kafka.read(SCHEMAS, READ_COMMITTED))
+                .extracting(Site.Row::value)
+                .anyMatch(value -> String.valueOf(value).contains("\"subject\":\"added\""));
     }
 
     @Test
@@ -137,12 +148,16 @@ class RollbackToKafkaTest {
     void anUnfinishedRollbackCanBeAbortedAndRepeatedLater() throws Exception {
         kafka.createTopic(topic, 1, "message.timestamp.before.max.ms=3600000");
         cutOver(mlog, kafka, topic);
-        Map<String, String> anyTimestamp = Map.of("message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE));
+        Map<String, String> anyTimestamp =
+                Map.of("message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE));
         new TieredTopic(mlog.admin(), topic, "").set(anyTimestamp);
         write(mlog, 300_000);
         try (var producer = KafkaClients.producer(mlog.address(), Map.of())) {
-            var ancient = new ProducerRecord<byte[], byte[]>(topic, 0, System.currentTimeMillis() - 7_200_000, null, new byte[1]);
-            Await.until(Site.LIMIT, "the new config", () -> producer.send(ancient).get().hasOffset());
+            var ancient =
+                    new ProducerRecord<byte[], byte[]>(
+                            topic, 0, System.currentTimeMillis() - 7_200_000, null, new byte[1]);
+            Await.until(
+                    Site.LIMIT, "the new config", () -> producer.send(ancient).get().hasOffset());
         }
         Ran failed = rollBack(mlog);
         assertThat(failed.err()).contains("INVALID_TIMESTAMP for offset 1");
@@ -150,7 +165,8 @@ class RollbackToKafkaTest {
 
         mlog.mlog("link", "rollback", topic, "--abort", "--yes").ok();
         mlog.produce(topic, 0, 5);
-        assertThatThrownBy(() -> write(kafka, 100)).hasCauseInstanceOf(RecordTooLargeException.class);
+        assertThatThrownBy(() -> write(kafka, 100))
+                .hasCauseInstanceOf(RecordTooLargeException.class);
 
         new TieredTopic(kafka.admin(), topic, "").set(anyTimestamp);
         rollBack(mlog).ok();
@@ -163,13 +179,21 @@ class RollbackToKafkaTest {
     void continuesAfterCrashesDuringTheReplay(@TempDir Path directory) throws Exception {
         int brokers = Scale.of(1, 3) > 1 ? 3 : 1;
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, brokers);
-                ApacheKafka own = brokers > 1 ? ApacheKafka.in(directory.resolve("kafka"), KafkaRelease.CURRENT, brokers).start() : null;
+                ApacheKafka own =
+                        brokers > 1
+                                ? ApacheKafka.in(
+                                                directory.resolve("kafka"),
+                                                KafkaRelease.CURRENT,
+                                                brokers)
+                                        .start()
+                                : null;
                 Site old = Site.at(own == null ? kafka.address() : own.address());
                 Site target = Site.at(cluster.addresses())) {
             cluster.start();
             old.createTopic(topic, 3);
             cutOver(target, old, topic);
-            try (var producer = KafkaClients.producer(target.address(), Map.of("transactional.id", topic))) {
+            try (var producer =
+                    KafkaClients.producer(target.address(), Map.of("transactional.id", topic))) {
                 producer.initTransactions();
                 for (int round = 0; round < Scale.of(4, 40); round++) {
                     producer.beginTransaction();
@@ -180,23 +204,42 @@ class RollbackToKafkaTest {
                     producer.commitTransaction();
                 }
             }
-            try (Child _ = Child.start(Launch.bin("mlog", "link", "rollback", topic, "--yes", "--addrs", target.address()))) {
-                Await.untilTransient(Site.LIMIT, "the first returned offset", () -> Collections.max(old.ends(topic).values()) > 0);
+            try (Child _ =
+                    Child.start(
+                            Launch.bin(
+                                    "mlog",
+                                    "link",
+                                    "rollback",
+                                    topic,
+                                    "--yes",
+                                    "--addrs",
+                                    target.address()))) {
+                Await.untilTransient(
+                        Site.LIMIT,
+                        "the first returned offset",
+                        () -> Collections.max(old.ends(topic).values()) > 0);
                 if (own != null) {
                     own.kill9(new TieredTopic(old.admin(), topic, "").describe().leader().id());
-                    Await.until(Site.LIMIT, "the second partition", () -> old.ends(topic).getOrDefault(new TopicPartition(topic, 1), 0L) > 0);
+                    Await.until(
+                            Site.LIMIT,
+                            "the second partition",
+                            () ->
+                                    old.ends(topic).getOrDefault(new TopicPartition(topic, 1), 0L)
+                                            > 0);
                 }
                 IntStream.rangeClosed(1, brokers).forEach(node -> cluster.node(node).kill9());
             }
             cluster.startAgain();
             RollbackToMlogTest.assertReadOnly(target, topic);
-            Await.until(Site.LIMIT, "the repeated rollback", () -> rollBack(target).ok().exit() == 0);
+            Await.until(
+                    Site.LIMIT, "the repeated rollback", () -> rollBack(target).ok().exit() == 0);
             assertReturned(target, old, topic);
         }
     }
 
     @Test
-    void exactlyOnceStreamsCountsExactlyAfterCutoverAndRollback(@TempDir Path state) throws Exception {
+    void exactlyOnceStreamsCountsExactlyAfterCutoverAndRollback(@TempDir Path state)
+            throws Exception {
         kafka.createTopic(topic, 1);
         kafka.createTopic(topic + "-counts", 1);
         count(kafka, 1, state);
@@ -212,16 +255,36 @@ class RollbackToKafkaTest {
     private void count(Site site, int times, Path state) throws Exception {
         site.produce(topic, 0, 50);
         String output = topic + "-counts";
-        try (Child application = Child.start(KafkaPrograms.java("io.mlog.systemtests.programs.WordCount",
-                site.address(), topic, topic, output, state.toString(), "1", "classic", "exactly_once_v2"))) {
+        try (Child application =
+                Child.start(
+                        KafkaPrograms.java(
+                                "io.mlog.systemtests.programs.WordCount",
+                                site.address(),
+                                topic,
+                                topic,
+                                output,
+                                state.toString(),
+                                "1",
+                                "classic",
+                                "exactly_once_v2"))) {
             application.out().awaitLine(Site.LIMIT, "RUNNING", line -> line.endsWith("-> RUNNING"));
-            Await.until(Site.LIMIT, "the counts", () -> site.read(output, READ_COMMITTED).size() >= 50 * times
-                    && site.committed(topic).entrySet().containsAll(site.ends(topic).entrySet()));
+            Await.until(
+                    Site.LIMIT,
+                    "the counts",
+                    () ->
+                            site.read(output, READ_COMMITTED).size() >= 50 * times
+                                    && site.committed(topic)
+                                            .entrySet()
+                                            .containsAll(site.ends(topic).entrySet()));
             application.stdin().close();
             assertThat(application.awaitExit(Site.LIMIT)).as(application.output()).isZero();
         }
-        assertThat(site.read(output, READ_COMMITTED)).extracting(row -> row.key() + "=" + row.value())
-                .isEqualTo(IntStream.range(0, 50 * times).mapToObj(i -> i % 50 + "=" + (i / 50 + 1)).toList());
+        assertThat(site.read(output, READ_COMMITTED))
+                .extracting(row -> row.key() + "=" + row.value())
+                .isEqualTo(
+                        IntStream.range(0, 50 * times)
+                                .mapToObj(i -> i % 50 + "=" + (i / 50 + 1))
+                                .toList());
     }
 
     private void cutOver(Site target, Site source, String topics) throws Exception {
@@ -249,6 +312,8 @@ class RollbackToKafkaTest {
 
     private static void assertReturned(Site from, Site to, String topic) throws Exception {
         assertThat(to.ends(topic)).isEqualTo(from.ends(topic));
-        assertThat(to.read(topic, READ_COMMITTED)).isNotEmpty().isEqualTo(from.read(topic, READ_COMMITTED));
+        assertThat(to.read(topic, READ_COMMITTED))
+                .isNotEmpty()
+                .isEqualTo(from.read(topic, READ_COMMITTED));
     }
 }

@@ -59,7 +59,8 @@ class RollbackToMlogTest {
         primaries = ClusterProcesses.in(first, Scale.of(1, 3) > 1 ? 3 : 1);
         StoreDirectory store = StoreDirectory.in(first);
         brokers().forEach(broker -> broker.flag(store.flags()));
-        standbyBroker = BrokerProcess.in(second.resolve("data")).flag(StoreDirectory.in(second).flags());
+        standbyBroker =
+                BrokerProcess.in(second.resolve("data")).flag(StoreDirectory.in(second).flags());
         primaries.start();
         standbyBroker.start();
         primary = Site.at(primaries.addresses());
@@ -83,7 +84,10 @@ class RollbackToMlogTest {
         for (int round = 1; round <= 2; round++) {
             link("cutover").ok();
             assertReadOnly(primary, topic);
-            standby.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2 + round))).all().get();
+            standby.admin()
+                    .createPartitions(Map.of(topic, NewPartitions.increaseTo(2 + round)))
+                    .all()
+                    .get();
             standby.produce(topic, 0, 40);
             standby.commit(topic, topic, 0, 10L * round);
 
@@ -92,7 +96,10 @@ class RollbackToMlogTest {
             assertStandbyAgain(topic);
             long later = 10L * round + 1;
             primary.commit(topic, topic, 0, later);
-            Await.until(Site.LIMIT, "the copy of the offset", () -> standby.committed(topic).containsValue(later));
+            Await.until(
+                    Site.LIMIT,
+                    "the copy of the offset",
+                    () -> standby.committed(topic).containsValue(later));
         }
         assertThat(primary.read(topic, READ_COMMITTED)).hasSize(110);
         assertThat(primary.mlog("link", "list").ok().out()).doesNotContain("rollback-");
@@ -108,7 +115,8 @@ class RollbackToMlogTest {
         primary.createTopic(topic + "-compacted", 1, "cleanup.policy=compact");
         String kept = register(primaries.node(1), "kept", "int");
         standby.link(topic, primary, topic + ".*|_schemas");
-        try (var producer = KafkaClients.producer(primary.address(), Map.of("transactional.id", topic))) {
+        try (var producer =
+                KafkaClients.producer(primary.address(), Map.of("transactional.id", topic))) {
             producer.initTransactions();
             producer.beginTransaction();
             for (String name : all) {
@@ -141,10 +149,15 @@ class RollbackToMlogTest {
         assertThat(link("rollback").err()).contains("nothing was changed");
 
         primaries.startAgain();
-        standby.awaitOutput("truncate the records of topic", "link", "rollback", topic, "--dry-run");
-        assertThat(link("rollback").ok().out()).contains("truncates offsets 12 to 15 of %s-0".formatted(topic));
+        standby.awaitOutput(
+                "truncate the records of topic", "link", "rollback", topic, "--dry-run");
+        assertThat(link("rollback").ok().out())
+                .contains("truncates offsets 12 to 15 of %s-0".formatted(topic));
         for (String name : all) {
-            assertThat(primary.read(name, READ_COMMITTED)).extracting(Site.Row::key).contains("0", "9", "204").doesNotContain("10", "100", "105");
+            assertThat(primary.read(name, READ_COMMITTED))
+                    .extracting(Site.Row::key)
+                    .contains("0", "9", "204")
+                    .doesNotContain("10", "100", "105");
             assertThat(savedKeys(name + "-0")).as(name).containsOnly("100", "101", "102");
             assertStandbyAgain(name);
         }
@@ -160,13 +173,17 @@ class RollbackToMlogTest {
         primary.createTopic(topic, 1);
         standby.link(topic, primary, topic);
         link("cutover").ok();
-        try (var producer = KafkaClients.producer(standby.address(), Map.of("transactional.id", topic, "transaction.timeout.ms", 600_000))) {
+        try (var producer =
+                KafkaClients.producer(
+                        standby.address(),
+                        Map.of("transactional.id", topic, "transaction.timeout.ms", 600_000))) {
             producer.initTransactions();
             producer.beginTransaction();
             Site.produce(producer, topic, 0, 3);
             String[] impatient = {"link", "rollback", topic, "--yes", "--timeout", "1s"};
             standby.awaitOutput("waiting for an open transaction", impatient);
-            assertThat(standby.mlog("link", "rollback", topic, "--abort", "--yes").ok().out()).contains("remains a read-only copy");
+            assertThat(standby.mlog("link", "rollback", topic, "--abort", "--yes").ok().out())
+                    .contains("remains a read-only copy");
             standby.produce(topic, 3, 6);
             assertReadOnly(primary, topic);
 
@@ -194,7 +211,16 @@ class RollbackToMlogTest {
         primary.produce(topic, 3, 5);
         standby.produce(topic, 5, 9);
 
-        assertThat(standby.mlog("link", "rollback", topic, "--yes", "--reverse-from", primary.address()).err()).contains("belongs to cluster", "nothing was changed");
+        assertThat(
+                        standby.mlog(
+                                        "link",
+                                        "rollback",
+                                        topic,
+                                        "--yes",
+                                        "--reverse-from",
+                                        primary.address())
+                                .err())
+                .contains("belongs to cluster", "nothing was changed");
         assertThat(link("rollback").ok().out()).contains("at least 2 offsets");
         assertThat(savedKeys(topic + "-0")).containsOnly("3", "4");
         assertStandbyAgain(topic);
@@ -214,8 +240,27 @@ class RollbackToMlogTest {
                 primary.createTopic(topic, 1);
                 primary.createTopic(other, 1);
                 primary.produce(topic, 0, 5);
-                secure.mlog("link", "create", topic, "--from", primary.address(), "--topics", topic + ".*").ok();
-                standby.mlog("link", "create", topic, "--from", middle.address(), "--topics", topic, "--source-config", credentials, "--yes").ok();
+                secure.mlog(
+                                "link",
+                                "create",
+                                topic,
+                                "--from",
+                                primary.address(),
+                                "--topics",
+                                topic + ".*")
+                        .ok();
+                standby.mlog(
+                                "link",
+                                "create",
+                                topic,
+                                "--from",
+                                middle.address(),
+                                "--topics",
+                                topic,
+                                "--source-config",
+                                credentials,
+                                "--yes")
+                        .ok();
                 standby.awaitCopy(primary, topic);
                 secure.mlog("link", "cutover", topic, "--yes").ok();
                 middle.produce(topic, 5, 10);
@@ -224,16 +269,27 @@ class RollbackToMlogTest {
 
                 assertThat(standby.read(topic, READ_COMMITTED)).hasSize(15);
                 TopicPartition partition = new TopicPartition(topic, 0);
-                assertThat(standby.admin().describeProducers(List.of(partition)).partitionResult(partition).get().activeProducers())
-                        .as("the ranges of the producer IDs").extracting(state -> state.producerId() >> 20).hasSize(3).doesNotHaveDuplicates();
+                assertThat(
+                                standby.admin()
+                                        .describeProducers(List.of(partition))
+                                        .partitionResult(partition)
+                                        .get()
+                                        .activeProducers())
+                        .as("the ranges of the producer IDs")
+                        .extracting(state -> state.producerId() >> 20)
+                        .hasSize(3)
+                        .doesNotHaveDuplicates();
 
-                assertThat(secure.mlog("link", "rollback", topic, "--yes").err()).contains("first run the rollback in that cluster");
+                assertThat(secure.mlog("link", "rollback", topic, "--yes").err())
+                        .contains("first run the rollback in that cluster");
                 assertThat(link("rollback").ok().out()).contains("leaves link " + topic);
                 middle.assertCopy(standby, topic);
 
                 middle.produce(other, 0, 5);
-                assertThat(secure.mlog("link", "rollback", topic, "--yes").err()).contains("--reverse-config", "nothing was changed");
-                secure.mlog("link", "rollback", topic, "--yes", "--reverse-config", credentials).ok();
+                assertThat(secure.mlog("link", "rollback", topic, "--yes").err())
+                        .contains("--reverse-config", "nothing was changed");
+                secure.mlog("link", "rollback", topic, "--yes", "--reverse-config", credentials)
+                        .ok();
                 primary.assertCopy(middle, other);
             }
         }
@@ -272,7 +328,9 @@ class RollbackToMlogTest {
         for (BrokerProcess broker : brokers().toList()) {
             for (Path file : Folders.files(broker.dataDir())) {
                 if (file.toString().matches(".*/" + partition + "/\\d+-cut-\\d+\\.log")) {
-                    for (var batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(file))).batches()) {
+                    for (var batch :
+                            MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(file)))
+                                    .batches()) {
                         for (var record : batch) {
                             if (!batch.isControlBatch() && record.hasKey()) {
                                 keys.add(UTF_8.decode(record.key()).toString());
@@ -285,27 +343,56 @@ class RollbackToMlogTest {
         return keys;
     }
 
-    /** Even the smallest record gets the retriable error. A change of the leader epoch can precede it. */
+    /**
+     * Even the smallest record gets the retriable error. A change of the leader epoch can precede
+     * it.
+     */
     static void assertReadOnly(Site site, String name) {
-        try (var producer = KafkaClients.producer(site.address(), Map.of("enable.idempotence", false, "retries", 0, "acks", "1"))) {
-            Await.until(Site.LIMIT, "the rejection of a write", () -> {
-                try {
-                    throw new AssertionError("wrote " + producer.send(new ProducerRecord<>(name, 0, new byte[0], null)).get());
-                } catch (ExecutionException e) {
-                    return e.getCause() instanceof NotEnoughReplicasException;
-                }
-            });
+        try (var producer =
+                KafkaClients.producer(
+                        site.address(),
+                        Map.of("enable.idempotence", false, "retries", 0, "acks", "1"))) {
+            Await.until(
+                    Site.LIMIT,
+                    "the rejection of a write",
+                    () -> {
+                        try {
+                            throw new AssertionError(
+                                    "wrote "
+                                            + producer.send(
+                                                            new ProducerRecord<>(
+                                                                    name, 0, new byte[0], null))
+                                                    .get());
+                        } catch (ExecutionException e) {
+                            return e.getCause() instanceof NotEnoughReplicasException;
+                        }
+                    });
         }
     }
 
     /** Registers a primitive Avro type, and returns the schema ID. */
     static String register(BrokerProcess broker, String subject, String type) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://%s/subjects/%s/versions".formatted(broker.address(), subject)))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"schema\":\"\\\"%s\\\"\"}".formatted(type))).build();
+        HttpRequest request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        "http://%s/subjects/%s/versions"
+                                                .formatted(broker.address(), subject)))
+                        .header("Content-Type", "application/json")
+                        .POST(
+                                HttpRequest.BodyPublishers.ofString(
+                                        "{\"schema\":\"\\\"%s\\\"\"}".formatted(type)))
+                        .build();
         Matcher id = Pattern.compile("\"id\":(\\d+)").matcher("");
-        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            Await.until(Site.LIMIT, "the registry", () -> id.reset(http.send(request, HttpResponse.BodyHandlers.ofString()).body()).find());
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            Await.until(
+                    Site.LIMIT,
+                    "the registry",
+                    () ->
+                            id.reset(
+                                            http.send(request, HttpResponse.BodyHandlers.ofString())
+                                                    .body())
+                                    .find());
         }
         return id.group(1);
     }

@@ -46,7 +46,10 @@ final class RunningClients {
         for (String protocol : arguments[2].split(",", -1)) {
             Thread.ofPlatform()
                     .daemon()
-                    .start(protocol.equals("share") ? clients::share : () -> clients.consume(protocol));
+                    .start(
+                            protocol.equals("share")
+                                    ? clients::share
+                                    : () -> clients.consume(protocol));
         }
         clients.produce(new BufferedReader(new InputStreamReader(System.in, UTF_8)));
     }
@@ -61,7 +64,9 @@ final class RunningClients {
                     String number = Integer.toString(next++);
                     producer.send(
                             new ProducerRecord<>(topic, number),
-                            (_, e) -> System.out.println(e == null ? "acknowledged " + number : "failed " + e));
+                            (_, e) ->
+                                    System.out.println(
+                                            e == null ? "acknowledged " + number : "failed " + e));
                 }
                 continue;
             }
@@ -93,15 +98,20 @@ final class RunningClients {
     private void consume(String protocol) {
         Map<String, Object> settings =
                 Map.of(
-                        "group.id", topic + "." + protocol,
-                        "group.protocol", protocol,
-                        "auto.offset.reset", "earliest",
-                        "auto.commit.interval.ms", 500);
+                        "group.id",
+                        topic + "." + protocol,
+                        "group.protocol",
+                        protocol,
+                        "auto.offset.reset",
+                        "earliest",
+                        "auto.commit.interval.ms",
+                        500);
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(with(settings))) {
             consumer.subscribe(List.of(topic));
             while (true) {
                 consumer.poll(Duration.ofSeconds(1))
-                        .forEach(record -> System.out.println(protocol + " read " + record.value()));
+                        .forEach(
+                                record -> System.out.println(protocol + " read " + record.value()));
             }
         }
     }

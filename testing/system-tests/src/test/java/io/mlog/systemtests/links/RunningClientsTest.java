@@ -69,7 +69,9 @@ final class RunningClientsTest {
 
         /** The rest of each printed line with this start. */
         List<String> printed(String start) {
-            return process.out().text().lines()
+            return process.out()
+                    .text()
+                    .lines()
                     .filter(line -> line.startsWith(start + " "))
                     .map(line -> line.substring(start.length() + 1))
                     .toList();
@@ -77,11 +79,14 @@ final class RunningClientsTest {
 
         void await(String what, Await.Look condition) {
             try {
-                Await.until(Site.LIMIT, what, () -> {
-                    assertThat(printed("failed")).isEmpty();
-                    assertThat(process.isAlive()).isTrue();
-                    return condition.isThere();
-                });
+                Await.until(
+                        Site.LIMIT,
+                        what,
+                        () -> {
+                            assertThat(printed("failed")).isEmpty();
+                            assertThat(process.isAlive()).isTrue();
+                            return condition.isThere();
+                        });
             } catch (AssertionError e) {
                 throw new AssertionError(topic + ", " + what + ":\n" + process.output(), e);
             }
@@ -96,9 +101,11 @@ final class RunningClientsTest {
                 String group = topic + "." + protocol;
                 await(
                         "offset " + offset + " of " + group,
-                        () -> protocol.equals("share")
-                                ? printed("share read").contains(Long.toString(offset - 1)) && hasNoLag(site, group)
-                                : site.committed(group).containsValue(offset));
+                        () ->
+                                protocol.equals("share")
+                                        ? printed("share read").contains(Long.toString(offset - 1))
+                                                && hasNoLag(site, group)
+                                        : site.committed(group).containsValue(offset));
             }
         }
     }
@@ -107,7 +114,8 @@ final class RunningClientsTest {
     void cutOverWhileTheClientsRun(@TempDir Path folder) throws Exception {
         Tools.requireOrSkip("/usr/bin/python3");
         Tools.requireOrSkip(
-                Commands.run(Site.LIMIT, DEBIAN_PYTHON.with("-c", "import confluent_kafka")).exit() == 0,
+                Commands.run(Site.LIMIT, DEBIAN_PYTHON.with("-c", "import confluent_kafka")).exit()
+                        == 0,
                 "python3-confluent-kafka is not installed");
         PythonSerializers.requireOrSkip();
         int advertised = Ports.firstOfFree(1);
@@ -123,19 +131,28 @@ final class RunningClientsTest {
         Launch java3 = java("3.9.1");
         Launch newLibrdkafka = PythonSerializers.python(SCRIPT);
         Launch oldLibrdkafka = DEBIAN_PYTHON.with(SCRIPT);
-        proxied = List.of(
-                start("proxied-java-4", java4, advertised, "classic,consumer,share"),
-                start("proxied-java-3", java3, advertised, "classic"),
-                start("proxied-new-c", newLibrdkafka, advertised, "classic,consumer"),
-                start("proxied-old-c", oldLibrdkafka, advertised, "classic"));
-        bootstrapped = List.of(
-                start("java-4", java4, bootstrap, "classic,consumer,share"),
-                start("java-3", java3, bootstrap, "classic", "metadata.recovery.strategy=rebootstrap"));
-        needingRestart = List.of(
-                start("default-java-3", java3, bootstrap, "classic"),
-                // librdkafka keeps its coordinator's old address. Both brokers have the ID 1.
-                start("new-c", newLibrdkafka, bootstrap, "classic"),
-                start("old-c", oldLibrdkafka, bootstrap, "classic"));
+        proxied =
+                List.of(
+                        start("proxied-java-4", java4, advertised, "classic,consumer,share"),
+                        start("proxied-java-3", java3, advertised, "classic"),
+                        start("proxied-new-c", newLibrdkafka, advertised, "classic,consumer"),
+                        start("proxied-old-c", oldLibrdkafka, advertised, "classic"));
+        bootstrapped =
+                List.of(
+                        start("java-4", java4, bootstrap, "classic,consumer,share"),
+                        start(
+                                "java-3",
+                                java3,
+                                bootstrap,
+                                "classic",
+                                "metadata.recovery.strategy=rebootstrap"));
+        needingRestart =
+                List.of(
+                        start("default-java-3", java3, bootstrap, "classic"),
+                        // librdkafka keeps its coordinator's old address. Both brokers have the ID
+                        // 1.
+                        start("new-c", newLibrdkafka, bootstrap, "classic"),
+                        start("old-c", oldLibrdkafka, bootstrap, "classic"));
         target.link("old", source, ".*");
         for (Application each : all) {
             each.awaitPrinted("committed", "before");
@@ -149,7 +166,8 @@ final class RunningClientsTest {
             each.command("send");
         }
         for (Application each : proxied) {
-            each.await("an unacknowledged record", () -> !source.ends(each.topic).containsValue(10L));
+            each.await(
+                    "an unacknowledged record", () -> !source.ends(each.topic).containsValue(10L));
         }
         target.mlog("link", "cutover", "old", "--yes").ok();
         brokerProxy.leadTo(mlog.rpcPort());
@@ -195,7 +213,8 @@ final class RunningClientsTest {
 
     @Test
     @Order(4)
-    void withANewBootstrapAddressOnlyRebootstrappingJavaClientsMoveWhenKafkaStops() throws Exception {
+    void withANewBootstrapAddressOnlyRebootstrappingJavaClientsMoveWhenKafkaStops()
+            throws Exception {
         for (Application each : bootstrapped) {
             assertThat(hasJoinedMlog(each)).as(each.topic).isFalse();
         }
@@ -237,18 +256,31 @@ final class RunningClientsTest {
     }
 
     private boolean hasJoinedMlog(Application application) throws Exception {
-        return target.admin().describeConsumerGroups(List.of(application.topic + ".classic"))
-                .all().get().values().stream().anyMatch(group -> !group.members().isEmpty());
+        return target
+                .admin()
+                .describeConsumerGroups(List.of(application.topic + ".classic"))
+                .all()
+                .get()
+                .values()
+                .stream()
+                .anyMatch(group -> !group.members().isEmpty());
     }
 
     private static boolean hasNoLag(Site site, String group) throws Exception {
-        return site.admin().listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
-                .partitionsToOffsetInfo(group).get().values().stream()
+        return site
+                .admin()
+                .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group)
+                .get()
+                .values()
+                .stream()
                 .anyMatch(partition -> partition != null && partition.lag().orElse(-1L) == 0);
     }
 
     private List<String> values(String topic) throws Exception {
-        return target.read(topic, READ_COMMITTED).stream().map(row -> String.valueOf(row.value())).toList();
+        return target.read(topic, READ_COMMITTED).stream()
+                .map(row -> String.valueOf(row.value()))
+                .toList();
     }
 
     private static List<String> numbers(int count) {
@@ -257,17 +289,24 @@ final class RunningClientsTest {
 
     private void startAtEarliest(String shareGroup) throws Exception {
         AlterConfigOp earliest =
-                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+                new AlterConfigOp(
+                        new ConfigEntry("share.auto.offset.reset", "earliest"),
+                        AlterConfigOp.OpType.SET);
         ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, shareGroup);
         source.admin().incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
     }
 
-    private Application start(String topic, Launch program, int port, String protocols, String... settings)
+    private Application start(
+            String topic, Launch program, int port, String protocols, String... settings)
             throws Exception {
         startAtEarliest(topic + ".share");
         source.createTopic(topic, 1);
         source.createTopic(topic + ".transactions", 1);
-        Child process = begun(Child.start(program.with("127.0.0.1:" + port, topic, protocols).with(settings)));
+        Child process =
+                begun(
+                        Child.start(
+                                program.with("127.0.0.1:" + port, topic, protocols)
+                                        .with(settings)));
         Application application = new Application(topic, List.of(protocols.split(",")), process);
         application.command("send");
         application.command("before");
@@ -284,7 +323,8 @@ final class RunningClientsTest {
                 "-cp",
                 String.join(
                         File.pathSeparator,
-                        MODULE.resolve("programs/target/jars/kafka-clients-" + version + ".jar").toString(),
+                        MODULE.resolve("programs/target/jars/kafka-clients-" + version + ".jar")
+                                .toString(),
                         location(org.slf4j.Logger.class),
                         location(RunningClients.class)),
                 RunningClients.class.getName());

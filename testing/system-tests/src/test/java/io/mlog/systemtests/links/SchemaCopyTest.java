@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The schema registry on a linked topic. */
 class SchemaCopyTest {
     @Test
-    void theRegistryServesTheSourcesIdsAndNeverReusesOneThatAFailoverLost(@TempDir Path directory) throws Exception {
+    void theRegistryServesTheSourcesIdsAndNeverReusesOneThatAFailoverLost(@TempDir Path directory)
+            throws Exception {
         try (BrokerProcess primary = BrokerProcess.in(directory.resolve("primary"));
                 BrokerProcess standby = BrokerProcess.in(directory.resolve("standby"));
                 Site source = Site.at(primary.address());
@@ -28,8 +29,13 @@ class SchemaCopyTest {
             assertThat(standby.http("/subjects").body()).isEqualToIgnoringWhitespace("[]");
 
             target.link("primary", source, ".*");
-            Await.until(LIMIT, "the copied schema", () -> standby.http("/schemas/ids/1").statusCode() == 200);
-            assertThat(register(standby, "int")).as("a serializer that registers a known schema").containsPattern("\"id\":1\\b");
+            Await.until(
+                    LIMIT,
+                    "the copied schema",
+                    () -> standby.http("/schemas/ids/1").statusCode() == 200);
+            assertThat(register(standby, "int"))
+                    .as("a serializer that registers a known schema")
+                    .containsPattern("\"id\":1\\b");
             assertThat(register(standby, "long")).contains("read-only", "link primary");
             target.mlog("link", "verify", "primary").ok();
 
@@ -38,7 +44,9 @@ class SchemaCopyTest {
             assertThat(register(standby, "long")).containsPattern("\"id\":1000002\\b");
 
             target.mlog("link", "rollback", "primary", "--yes").ok();
-            assertThat(primary.http("/subjects").body()).contains("int", "long").doesNotContain("float");
+            assertThat(primary.http("/subjects").body())
+                    .contains("int", "long")
+                    .doesNotContain("float");
             assertThat(register(standby, "double")).contains("read-only", "link primary");
             assertThat(register(primary, "double")).containsPattern("\"id\":1000003\\b");
 
@@ -51,9 +59,18 @@ class SchemaCopyTest {
     /** Registers a primitive Avro type under its own name, and returns the response. */
     private static String register(BrokerProcess broker, String type) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
-            return http.send(HttpRequest.newBuilder(URI.create("http://%s/subjects/%s/versions".formatted(broker.address(), type)))
-                    .header("Content-Type", "application/json")
-                    .POST(HttpRequest.BodyPublishers.ofString("{\"schema\":\"\\\"%s\\\"\"}".formatted(type))).build(), HttpResponse.BodyHandlers.ofString()).body();
+            return http.send(
+                            HttpRequest.newBuilder(
+                                            URI.create(
+                                                    "http://%s/subjects/%s/versions"
+                                                            .formatted(broker.address(), type)))
+                                    .header("Content-Type", "application/json")
+                                    .POST(
+                                            HttpRequest.BodyPublishers.ofString(
+                                                    "{\"schema\":\"\\\"%s\\\"\"}".formatted(type)))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .body();
         }
     }
 }

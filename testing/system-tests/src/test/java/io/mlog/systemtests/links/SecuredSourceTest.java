@@ -51,10 +51,23 @@ final class SecuredSourceTest {
 
     @Test
     void theDocumentedAclsSufficeAndNothingRevealsTheCredentials() throws Exception {
-        try (ApacheKafka kafka = ApacheKafka.in(dir.resolve("kafka")).authorizer().tls()
-                        .settings("delegation.token.secret.key=unused", "allow.everyone.if.no.acl.found=false").start();
-                BrokerProcess broker = BrokerProcess.in(dir.resolve("mlog/data"))
-                        .flag("--remote-store", "file://" + Files.createDirectories(dir.resolve("mlog/store")), "--log-level", "debug");
+        try (ApacheKafka kafka =
+                        ApacheKafka.in(dir.resolve("kafka"))
+                                .authorizer()
+                                .tls()
+                                .settings(
+                                        "delegation.token.secret.key=unused",
+                                        "allow.everyone.if.no.acl.found=false")
+                                .start();
+                BrokerProcess broker =
+                        BrokerProcess.in(dir.resolve("mlog/data"))
+                                .flag(
+                                        "--remote-store",
+                                        "file://"
+                                                + Files.createDirectories(
+                                                        dir.resolve("mlog/store")),
+                                        "--log-level",
+                                        "debug");
                 Site source = Site.at(kafka.address());
                 Site target = Site.at(broker.address())) {
             broker.start();
@@ -65,66 +78,122 @@ final class SecuredSourceTest {
 
             wrongSettingsAreExplained(target, scram);
             theReportLeadsToAWorkingLink(source, target, file(scram));
-            assertThat(run(target, 1, "link", "alter", "old", "--from", kafka.address())).contains("is not sent to a new address");
+            assertThat(run(target, 1, "link", "alter", "old", "--from", kafka.address()))
+                    .contains("is not sent to a new address");
             credentialsSurviveEveryChangeOfTheKey(broker, source, target);
-            for (Map<String, Object> other : List.of(kafka.login("link"), inKeystore(kafka.certificate("link")))) {
-                run(target, 0, "link", "alter", "old", "--from", String.valueOf(other.get("bootstrap.servers")), "--source-config", file(other));
+            for (Map<String, Object> other :
+                    List.of(kafka.login("link"), inKeystore(kafka.certificate("link")))) {
+                run(
+                        target,
+                        0,
+                        "link",
+                        "alter",
+                        "old",
+                        "--from",
+                        String.valueOf(other.get("bootstrap.servers")),
+                        "--source-config",
+                        file(other));
                 assertCopies(source, target);
                 run(target, 0, "cluster", "backup");
             }
             assertNothingReveals(broker, target);
 
-            run(target, 0, "link", "alter", "old", "--from", kafka.address(), "--source-config", file(Map.of("security.protocol", "PLAINTEXT")));
+            run(
+                    target,
+                    0,
+                    "link",
+                    "alter",
+                    "old",
+                    "--from",
+                    kafka.address(),
+                    "--source-config",
+                    file(Map.of("security.protocol", "PLAINTEXT")));
             anotherClusterStopsTheLink(kafka, target);
         }
     }
 
-    private void wrongSettingsAreExplained(Site target, Map<String, Object> scram) throws Exception {
+    private void wrongSettingsAreExplained(Site target, Map<String, Object> scram)
+            throws Exception {
         String jaas = String.valueOf(scram.get("sasl.jaas.config"));
-        for (List<String> mistake : List.of(
-                List.of("sasl.jaas.config", jaas.replace(PASSWORD, PASSWORD + "x"), "check the credentials"),
-                List.of("ssl.truststore.location", "", "TLS handshake failed"),
-                List.of("security.protocol", "SASL_PLAINTEXT", "uses security.protocol=SASL_PLAINTEXT"),
-                List.of("sasl.mechanism", "OAUTHBEARER", "cannot authenticate with a token"))) {
+        for (List<String> mistake :
+                List.of(
+                        List.of(
+                                "sasl.jaas.config",
+                                jaas.replace(PASSWORD, PASSWORD + "x"),
+                                "check the credentials"),
+                        List.of("ssl.truststore.location", "", "TLS handshake failed"),
+                        List.of(
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "uses security.protocol=SASL_PLAINTEXT"),
+                        List.of(
+                                "sasl.mechanism",
+                                "OAUTHBEARER",
+                                "cannot authenticate with a token"))) {
             Map<String, Object> wrong = new HashMap<>(scram);
             wrong.put(mistake.get(0), mistake.get(1));
-            assertThat(run(target, 1, "link", "create", "old", "--source-config", file(wrong))).contains(mistake.get(2));
+            assertThat(run(target, 1, "link", "create", "old", "--source-config", file(wrong)))
+                    .contains(mistake.get(2));
         }
     }
 
-    private void theReportLeadsToAWorkingLink(Site source, Site target, String file) throws Exception {
+    private void theReportLeadsToAWorkingLink(Site source, Site target, String file)
+            throws Exception {
         String[] create = {"link", "create", "old", "--source-config", file};
         allow(source, ResourceType.TOPIC, "orders", DESCRIBE);
         allow(source, ResourceType.CLUSTER, "kafka-cluster", DESCRIBE);
         assertThat(run(target, 1, create))
-                .contains("lacks READ on these topics of the source: orders", "needs DESCRIBE_CONFIGS on the topic",
-                        "lacks DESCRIBE on all topics", "lacks DESCRIBE_CONFIGS on the source cluster", "offsets are not copied: billing");
+                .contains(
+                        "lacks READ on these topics of the source: orders",
+                        "needs DESCRIBE_CONFIGS on the topic",
+                        "lacks DESCRIBE on all topics",
+                        "lacks DESCRIBE_CONFIGS on the source cluster",
+                        "offsets are not copied: billing");
 
         allow(source, ResourceType.TOPIC, "*", READ, DESCRIBE_CONFIGS);
         allow(source, ResourceType.GROUP, "*", DESCRIBE);
         allow(source, ResourceType.CLUSTER, "kafka-cluster", DESCRIBE_CONFIGS);
         assertThat(run(target, 1, create))
-                .contains("the source enforces ACLs", "add --yes", "'mlog user set': link", "in this cluster: CN=link",
-                        "mlog lacks: delegation tokens\n", "allow.everyone.if.no.acl.found", "secrets/link.key", "lacks ALTER")
+                .contains(
+                        "the source enforces ACLs",
+                        "add --yes",
+                        "'mlog user set': link",
+                        "in this cluster: CN=link",
+                        "mlog lacks: delegation tokens\n",
+                        "allow.everyone.if.no.acl.found",
+                        "secrets/link.key",
+                        "lacks ALTER")
                 .doesNotContain("problem", "could not be checked", "lacks DESCRIBE");
         run(target, 0, "link", "create", "old", "--source-config", file, "--yes");
         assertThat(run(target, 0, create)).contains("already exists");
         target.assertCopy(source, "orders");
-        Await.until(Site.LIMIT, "the group's offset", () -> target.committed("billing").containsValue(3L));
+        Await.until(
+                Site.LIMIT,
+                "the group's offset",
+                () -> target.committed("billing").containsValue(3L));
         run(target, 0, "link", "verify", "old");
     }
 
-    private void credentialsSurviveEveryChangeOfTheKey(BrokerProcess broker, Site source, Site target) throws Exception {
+    private void credentialsSurviveEveryChangeOfTheKey(
+            BrokerProcess broker, Site source, Site target) throws Exception {
         run(target, 0, "link", "pause", "old");
         for (String keys : List.of(OLD_KEY, NEW_KEY + "," + OLD_KEY)) {
             restart(broker, keys);
-            Await.until(Site.LIMIT, "the new encryption", () -> broker.process().output().contains("now encrypted with the first cluster key"));
+            Await.until(
+                    Site.LIMIT,
+                    "the new encryption",
+                    () ->
+                            broker.process()
+                                    .output()
+                                    .contains("now encrypted with the first cluster key"));
             Files.deleteIfExists(broker.dataDir().resolve("secrets/link.key"));
         }
         run(target, 0, "link", "resume", "old");
         assertCopies(source, target);
         restart(broker, OLD_KEY);
-        printed.append(target.awaitOutput("no key that decrypts the credentials of link old", "why", "cluster"));
+        printed.append(
+                target.awaitOutput(
+                        "no key that decrypts the credentials of link old", "why", "cluster"));
     }
 
     private void assertNothingReveals(BrokerProcess broker, Site target) throws Exception {
@@ -136,7 +205,11 @@ final class SecuredSourceTest {
         try (Stream<Path> files = Files.walk(dir.resolve("mlog"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .anyMatch(file -> file.startsWith(dir.resolve("mlog/store")))
-                    .allSatisfy(file -> assertThat(secrets).noneMatch(Files.readString(file, StandardCharsets.ISO_8859_1)::contains));
+                    .allSatisfy(file ->
+                            assertThat(secrets)
+                                    .noneMatch(
+                                            Files.readString(file, StandardCharsets.ISO_8859_1)
+                                                    ::contains));
         }
         Commands.run(Site.LIMIT, Launch.bin("mlog", "verify", broker.dataDir().toString())).ok();
         broker.start();
@@ -145,13 +218,15 @@ final class SecuredSourceTest {
     private void anotherClusterStopsTheLink(ApacheKafka kafka, Site target) throws Exception {
         List<Site.Row> copied = target.read("orders", IsolationLevel.READ_COMMITTED);
         kafka.kill9(1);
-        try (ApacheKafka other = kafka.replacementIn(dir.resolve("other")).start(); Site stranger = Site.at(other.address())) {
+        try (ApacheKafka other = kafka.replacementIn(dir.resolve("other")).start();
+                Site stranger = Site.at(other.address())) {
             stranger.createTopic("orders", 2);
             stranger.createTopic("foreign", 1);
             stranger.produce("orders", 0, 50);
 
             target.awaitOutput("stopped", "link", "describe", "old");
-            assertThat(run(target, 1, "link", "recopy", "old", "--yes")).contains("belongs to cluster");
+            assertThat(run(target, 1, "link", "recopy", "old", "--yes"))
+                    .contains("belongs to cluster");
             assertThat(target.read("orders", IsolationLevel.READ_COMMITTED)).isEqualTo(copied);
             assertThat(target.admin().listTopics().names().get()).doesNotContain("foreign");
         }
@@ -169,29 +244,54 @@ final class SecuredSourceTest {
     }
 
     private Map<String, Object> inKeystore(Map<String, Object> properties) throws Exception {
-        KeyFile pem = new KeyFile(Files.readAllBytes(Path.of(String.valueOf(properties.get("ssl.keystore.location")))), "");
+        KeyFile pem =
+                new KeyFile(
+                        Files.readAllBytes(
+                                Path.of(String.valueOf(properties.get("ssl.keystore.location")))),
+                        "");
         CertifiedKey own = pem.keyOf(pem.certificates());
         secrets.add(Base64.getEncoder().encodeToString(own.key().getEncoded()).substring(64, 84));
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        store.setKeyEntry("link", own.key(), PASSWORD.toCharArray(), own.chain().toArray(Certificate[]::new));
+        store.setKeyEntry(
+                "link", own.key(), PASSWORD.toCharArray(), own.chain().toArray(Certificate[]::new));
         try (OutputStream out = Files.newOutputStream(dir.resolve("client.jks"))) {
             store.store(out, PASSWORD.toCharArray());
         }
-        properties.putAll(Map.of("ssl.keystore.type", "JKS", "ssl.keystore.location", "client.jks", "ssl.keystore.password", PASSWORD));
+        properties.putAll(
+                Map.of(
+                        "ssl.keystore.type",
+                        "JKS",
+                        "ssl.keystore.location",
+                        "client.jks",
+                        "ssl.keystore.password",
+                        PASSWORD));
         return properties;
     }
 
-    private static void allow(Site source, ResourceType type, String name, AclOperation... operations) throws Exception {
+    private static void allow(
+            Site source, ResourceType type, String name, AclOperation... operations)
+            throws Exception {
         List<AclBinding> acls = new ArrayList<>();
         for (AclOperation operation : operations) {
             for (String user : List.of("User:link", "User:CN=link")) {
-                acls.add(new AclBinding(new ResourcePattern(type, name, PatternType.LITERAL),
-                        new AccessControlEntry(user, "*", operation, AclPermissionType.ALLOW)));
+                acls.add(
+                        new AclBinding(
+                                new ResourcePattern(type, name, PatternType.LITERAL),
+                                new AccessControlEntry(
+                                        user, "*", operation, AclPermissionType.ALLOW)));
             }
         }
         source.admin().createAcls(acls).all().get();
-        Await.until(Site.LIMIT, "the ACLs", () -> source.admin().describeAcls(AclBindingFilter.ANY).values().get().containsAll(acls));
+        Await.until(
+                Site.LIMIT,
+                "the ACLs",
+                () ->
+                        source.admin()
+                                .describeAcls(AclBindingFilter.ANY)
+                                .values()
+                                .get()
+                                .containsAll(acls));
     }
 
     private String file(Map<String, Object> properties) throws IOException {

@@ -119,7 +119,9 @@ record Site(String address, Admin admin) implements AutoCloseable {
         Await.until(LIMIT, "the leaders of " + topic, () -> ends(topic).size() == partitions);
     }
 
-    /** Writes the numbers from {@code from} up to {@code to}, exclusive, to the partitions in turn. */
+    /**
+     * Writes the numbers from {@code from} up to {@code to}, exclusive, to the partitions in turn.
+     */
     void produce(String topic, int from, int to) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = KafkaClients.producer(address, Map.of())) {
             produce(producer, topic, from, to);

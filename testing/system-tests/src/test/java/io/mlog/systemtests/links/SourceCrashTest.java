@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Kafka broker crashes twice, which raises its epochs, and returns with changed segment files. */
+/**
+ * A Kafka broker crashes twice, which raises its epochs, and returns with changed segment files.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SourceCrashTest {
     private static final long FAR_OFFSET = 5_000_000_000L;
@@ -42,8 +44,14 @@ final class SourceCrashTest {
         target = Site.at(broker.address());
         source.createTopic("live", 1);
         source.createTopic("lost", 1);
-        source.createTopic("epochs", 1, "cleanup.policy=compact", "min.cleanable.dirty.ratio=0.001", "segment.ms=1000");
-        source.createTopic("tailless", 1, "cleanup.policy=compact", "min.compaction.lag.ms=3600000");
+        source.createTopic(
+                "epochs",
+                1,
+                "cleanup.policy=compact",
+                "min.cleanable.dirty.ratio=0.001",
+                "segment.ms=1000");
+        source.createTopic(
+                "tailless", 1, "cleanup.policy=compact", "min.compaction.lag.ms=3600000");
         source.createTopic("legacy", 1);
         source.createTopic("corrupt", 1);
         target.link("early", source, "live|lost");
@@ -63,7 +71,11 @@ final class SourceCrashTest {
         Files.write(segment("lost", 0), firstBatch);
         Files.createFile(segment("tailless", FAR_OFFSET));
         SimpleRecord old = new SimpleRecord(System.currentTimeMillis(), "old".getBytes(UTF_8));
-        Files.write(segment("legacy", 0), Utils.toArray(MemoryRecords.withRecords((byte) 1, Compression.gzip().build(), old, old).buffer()));
+        Files.write(
+                segment("legacy", 0),
+                Utils.toArray(
+                        MemoryRecords.withRecords((byte) 1, Compression.gzip().build(), old, old)
+                                .buffer()));
         kafka.start();
         write("live", "lost", "lost", "epochs", "epochs", "legacy", "corrupt", "corrupt");
         byte[] corrupt = Files.readAllBytes(segment("corrupt", 0));
@@ -88,12 +100,18 @@ final class SourceCrashTest {
         target.assertCopy(source, "live");
         List<RecordBatch> copied = new RawLog(target, "live").batches();
         assertThat(copied).isEqualTo(new RawLog(source, "live").batches());
-        assertThat(copied).extracting(RecordBatch::partitionLeaderEpoch).hasSize(3).doesNotHaveDuplicates();
+        assertThat(copied)
+                .extracting(RecordBatch::partitionLeaderEpoch)
+                .hasSize(3)
+                .doesNotHaveDuplicates();
     }
 
     @Test
     void aSourceThatLostItsTailAndGrewAgainStopsThePartition() throws Exception {
-        target.awaitOutput("lost-0, and this cluster may have the only copy of offsets 10 to 19", "why", "cluster");
+        target.awaitOutput(
+                "lost-0, and this cluster may have the only copy of offsets 10 to 19",
+                "why",
+                "cluster");
         assertThat(target.read("lost", IsolationLevel.READ_UNCOMMITTED)).isEqualTo(beforeTheLoss);
     }
 
@@ -102,7 +120,9 @@ final class SourceCrashTest {
         target.assertCopy(source, "epochs");
         RawLog original = new RawLog(source, "epochs");
         int last = original.batches().getLast().partitionLeaderEpoch();
-        assertThat(new RawLog(target, "epochs").epochEndsBelow(last)).contains(10L, 20L).isEqualTo(original.epochEndsBelow(last));
+        assertThat(new RawLog(target, "epochs").epochEndsBelow(last))
+                .contains(10L, 20L)
+                .isEqualTo(original.epochEndsBelow(last));
     }
 
     @Test

@@ -18,7 +18,8 @@ class UpgradedTargetTest {
     private final String name = Site.unique("upgraded");
 
     @Test
-    void aTransactionalIdFromBeforeTheLinkLeavesKafkasRangeOfProducerIds(@TempDir Path directory) throws Exception {
+    void aTransactionalIdFromBeforeTheLinkLeavesKafkasRangeOfProducerIds(@TempDir Path directory)
+            throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(directory);
                 Site source = Site.at(ApacheKafka.shared().address());
                 Site target = Site.at(broker.address())) {
@@ -31,7 +32,16 @@ class UpgradedTargetTest {
             broker.ownProgram();
             broker.start();
 
-            target.awaitOutput("running producers", "link", "create", name, "--from", source.address(), "--topics", name, "--dry-run");
+            target.awaitOutput(
+                    "running producers",
+                    "link",
+                    "create",
+                    name,
+                    "--from",
+                    source.address(),
+                    "--topics",
+                    name,
+                    "--dry-run");
             target.link(name, source, name);
             target.awaitCopy(source, name);
             target.mlog("link", "cutover", name, "--yes").ok();
@@ -43,12 +53,17 @@ class UpgradedTargetTest {
 
     /** Returns the producer ID. */
     private long commitFive(Site site, String topic) throws Exception {
-        try (var producer = KafkaClients.producer(site.address(), Map.of("transactional.id", name))) {
+        try (var producer =
+                KafkaClients.producer(site.address(), Map.of("transactional.id", name))) {
             producer.initTransactions();
             producer.beginTransaction();
             Site.produce(producer, topic, 0, 5);
             producer.commitTransaction();
         }
-        return site.admin().describeTransactions(List.of(name)).description(name).get().producerId();
+        return site.admin()
+                .describeTransactions(List.of(name))
+                .description(name)
+                .get()
+                .producerId();
     }
 }

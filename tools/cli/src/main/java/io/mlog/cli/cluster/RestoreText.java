@@ -1,14 +1,13 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.cli.terminal.Table;
+import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
 import io.mlog.services.text.ByteSize;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -26,10 +26,19 @@ final class ChangeOptions {
 
     /** Prints the changes of a request that needs no confirmation. */
     int show(OutputOption output, List<String> changes, String state) {
-        String result = dryRun || changes.isEmpty() ? "nothing was changed" : "link %s is %s".formatted(name, state);
+        String result =
+                dryRun || changes.isEmpty()
+                        ? "nothing was changed"
+                        : "link %s is %s".formatted(name, state);
         output.tell(
-                Stream.concat(changes.stream(), Stream.of(result)).collect(Collectors.joining("\n")),
-                "link", name, "changes", changes, "changed", !dryRun && !changes.isEmpty());
+                Stream.concat(changes.stream(), Stream.of(result))
+                        .collect(Collectors.joining("\n")),
+                "link",
+                name,
+                "changes",
+                changes,
+                "changed",
+                !dryRun && !changes.isEmpty());
         return 0;
     }
 
@@ -38,10 +47,20 @@ final class ChangeOptions {
      *
      * @param request takes whether it is a dry run
      */
-    int confirmAndRun(OutputOption output, boolean yes, Function<Boolean, List<String>> request, String nothing, String done)
+    int confirmAndRun(
+            OutputOption output,
+            boolean yes,
+            Function<Boolean, List<String>> request,
+            String nothing,
+            String done)
             throws IOException {
         List<String> changes = request.apply(true);
-        output.tell(changes.isEmpty() ? nothing : String.join("\n", changes), "link", name, "changes", changes);
+        output.tell(
+                changes.isEmpty() ? nothing : String.join("\n", changes),
+                "link",
+                name,
+                "changes",
+                changes);
         if (dryRun || changes.isEmpty()) {
             return 0;
         }

@@ -24,17 +24,26 @@ import picocli.CommandLine.Option;
 /** Prints the migration report, and creates a link. */
 @Command(
         name = "create",
-        description = {"Start copying topics from Apache Kafka or mlog, with the same offsets.", "The command first prints a migration report, and exits with 1 if the report has a problem. It asks for confirmation only if the source enforces ACLs and this cluster does not. The source is not changed."},
+        description = {
+            "Start copying topics from Apache Kafka or mlog, with the same offsets.",
+            "The command first prints a migration report, and exits with 1 if the report has a problem. It asks for confirmation only if the source enforces ACLs and this cluster does not. The source is not changed."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  mlog link create old --from kafka-1:9092 --dry-run", "  mlog link create old --from kafka-1:9092 --topics 'orders.*'", "  mlog link create old --source-config client.properties"})
+        footer = {
+            "  mlog link create old --from kafka-1:9092 --dry-run",
+            "  mlog link create old --from kafka-1:9092 --topics 'orders.*'",
+            "  mlog link create old --source-config client.properties"
+        })
 final class CreateCommand implements Callable<Integer> {
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private ChangeOptions link = new ChangeOptions();
     @Mixin private SourceOptions source = new SourceOptions();
 
-    @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Override
@@ -43,42 +52,75 @@ final class CreateCommand implements Callable<Integer> {
         Map<String, String> properties = SourceOptions.properties(settings, connect.connection());
         List<String> from = source.from.isEmpty() ? addressesIn(settings) : source.from;
         long limit = source.limit().orElse(0);
-        BiFunction<Boolean, Boolean, CreateLink.Request> request = (dryRun, confirmed) ->
-                new CreateLink.Request(link.name, from, properties, source.topics(), source.exclude(), limit, confirmed, dryRun);
+        BiFunction<Boolean, Boolean, CreateLink.Request> request =
+                (dryRun, confirmed) ->
+                        new CreateLink.Request(
+                                link.name,
+                                from,
+                                properties,
+                                source.topics(),
+                                source.exclude(),
+                                limit,
+                                confirmed,
+                                dryRun);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             CreateLink.Response report = admin.links().create(request.apply(true, false));
             print(report);
             if (!report.problems().isEmpty()) {
-                throw new MlogException(ErrorCode.POLICY_VIOLATION,
-                        "nothing was changed, because the report has " + Plural.of(report.problems().size(), "problem"));
+                throw new MlogException(
+                        ErrorCode.POLICY_VIOLATION,
+                        "nothing was changed, because the report has "
+                                + Plural.of(report.problems().size(), "problem"));
             }
             if (link.dryRun) {
-                output.tell("nothing prevents the link; nothing was changed", "link", link.name, "created", false);
+                output.tell(
+                        "nothing prevents the link; nothing was changed",
+                        "link",
+                        link.name,
+                        "created",
+                        false);
                 return 0;
             }
             if (report.unenforcedAcls() && !yes && !link.confirmed()) {
                 return 1;
             }
             admin.links().create(request.apply(false, report.unenforcedAcls()));
-            output.tell("link %1$s %2$s: follow its progress with 'mlog link describe %1$s'"
-                            .formatted(link.name, report.existed() ? "already exists" : "is created"),
-                    "link", link.name, "created", !report.existed());
+            output.tell(
+                    "link %1$s %2$s: follow its progress with 'mlog link describe %1$s'"
+                            .formatted(
+                                    link.name, report.existed() ? "already exists" : "is created"),
+                    "link",
+                    link.name,
+                    "created",
+                    !report.existed());
             return 0;
         }
     }
 
     private List<String> addressesIn(Optional<ClientSettings> settings) {
-        return settings.map(it -> it.resolved().get("addrs"))
+        return settings
+                .map(it -> it.resolved().get("addrs"))
                 .map(list -> ConnectionConfig.builder().addresses(list).build().addresses())
-                .orElseThrow(() -> source.wrong("the source's address is missing: add --from HOST:PORT"))
-                .stream().map(HostPort::toString).toList();
+                .orElseThrow(
+                        () -> source.wrong("the source's address is missing: add --from HOST:PORT"))
+                .stream()
+                .map(HostPort::toString)
+                .toList();
     }
 
     private void print(CreateLink.Response report) {
         List<String> lines = new ArrayList<>(report.summary());
         report.warnings().forEach(it -> lines.add("warning: " + it));
         report.problems().forEach(it -> lines.add("problem: " + it));
-        output.tell(String.join("\n", lines), "sourceClusterId", report.sourceClusterId(),
-                "summary", report.summary(), "warnings", report.warnings(), "problems", report.problems());
+        output.tell(
+                String.join("\n", lines),
+                "sourceClusterId",
+                report.sourceClusterId(),
+                "summary",
+                report.summary(),
+                "warnings",
+                report.warnings(),
+                "problems",
+                report.problems());
     }
 }

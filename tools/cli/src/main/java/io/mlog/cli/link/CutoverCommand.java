@@ -18,12 +18,19 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  mlog link cutover old --dry-run", "  mlog link cutover old --topics 'orders.*'"})
+        footer = {
+            "  mlog link cutover old --dry-run",
+            "  mlog link cutover old --topics 'orders.*'"
+        })
 final class CutoverCommand extends SwitchCommand {
-    @Option(names = "--no-fence", description = "Do not change the source. Stop its producers first.")
+    @Option(
+            names = "--no-fence",
+            description = "Do not change the source. Stop its producers first.")
     private boolean noFence;
 
-    @Option(names = "--abort", description = "End an unfinished cutover, and remove its fence from the source.")
+    @Option(
+            names = "--abort",
+            description = "End an unfinished cutover, and remove its fence from the source.")
     private boolean abort;
 
     @Override

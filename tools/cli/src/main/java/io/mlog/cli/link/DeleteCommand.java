@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 /** Deletes a link. */
 @Command(
         name = "delete",
-        description = {"Delete a link, and keep its promoted topics.", "A rollback is no longer possible afterwards. The source is not changed. The command shows the consequences and asks for confirmation."},
+        description = {
+            "Delete a link, and keep its promoted topics.",
+            "A rollback is no longer possible afterwards. The source is not changed. The command shows the consequences and asks for confirmation."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link delete old", "  mlog link delete trial --delete-topics"})
@@ -22,18 +25,29 @@ final class DeleteCommand implements Callable<Integer> {
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private ChangeOptions link = new ChangeOptions();
 
-    @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
-    @Option(names = "--delete-topics", description = "Also delete this cluster's topics that still follow the source.")
+    @Option(
+            names = "--delete-topics",
+            description = "Also delete this cluster's topics that still follow the source.")
     private boolean deleteTopics;
 
     @Override
     public Integer call() throws IOException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.confirmAndRun(output, yes,
-                    dryRun -> admin.links().delete(new DeleteLink.Request(link.name, deleteTopics, dryRun)),
-                    "link %s does not exist".formatted(link.name), "link %s is deleted".formatted(link.name));
+            return link.confirmAndRun(
+                    output,
+                    yes,
+                    dryRun ->
+                            admin.links()
+                                    .delete(
+                                            new DeleteLink.Request(
+                                                    link.name, deleteTopics, dryRun)),
+                    "link %s does not exist".formatted(link.name),
+                    "link %s is deleted".formatted(link.name));
         }
     }
 }

@@ -14,7 +14,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Describes one link. */
-@Command(name = "describe", description = "Show a link's progress and lag, and what prevents a cutover.", mixinStandardHelpOptions = true, footerHeading = "%nExamples:%n", footer = {"  mlog link describe old"})
+@Command(
+        name = "describe",
+        description = "Show a link's progress and lag, and what prevents a cutover.",
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog link describe old"})
 final class DescribeLinkCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();

@@ -4,7 +4,10 @@ import io.mlog.cli.terminal.CommandTree;
 import picocli.CommandLine.Command;
 
 /** The group of commands about links. */
-@Command(name = "link", description = "Copy topics from Kafka or mlog with the same offsets, and move to them.", mixinStandardHelpOptions = true)
+@Command(
+        name = "link",
+        description = "Copy topics from Kafka or mlog with the same offsets, and move to them.",
+        mixinStandardHelpOptions = true)
 public final class LinkCommand {
     private LinkCommand() {}
 

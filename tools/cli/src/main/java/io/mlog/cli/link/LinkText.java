@@ -16,14 +16,22 @@ final class LinkText {
     static String list(List<Link> links) {
         Table table = new Table("LINK", "SOURCE", "STATE", "TOPICS", "LAG", "RATE");
         for (Link link : links) {
-            table.row(link.name(), String.join(",", link.from()), link.state(), link.topicCount(), lag(link.progress()), rate(link.progress().bytesPerSecond()));
+            table.row(
+                    link.name(),
+                    String.join(",", link.from()),
+                    link.state(),
+                    link.topicCount(),
+                    lag(link.progress()),
+                    rate(link.progress().bytesPerSecond()));
         }
         return links.isEmpty() ? "no links\n" : table.text();
     }
 
     static String details(Link link) {
         Table head = new Table("link", link.name());
-        head.row("source", "%s (cluster %s)".formatted(String.join(",", link.from()), link.sourceClusterId()));
+        head.row(
+                "source",
+                "%s (cluster %s)".formatted(String.join(",", link.from()), link.sourceClusterId()));
         head.row("state", link.state());
         boolean following = link.topics().stream().anyMatch(LinkText::follows);
         if (following) {
@@ -34,10 +42,12 @@ final class LinkText {
             progress.remainingMs().ifPresent(ms -> head.row("time left", TimeSpan.text(ms)));
         }
         link.limitBytesPerSecond().ifPresent(limit -> head.row("limit", rate(limit)));
-        StringBuilder text = new StringBuilder(head.text()).append('\n').append(topics(link.topics()));
+        StringBuilder text =
+                new StringBuilder(head.text()).append('\n').append(topics(link.topics()));
         if (!link.blockers().isEmpty()) {
             text.append(following ? "\nA cutover is not possible yet:\n" : "\nProblems:\n");
-            link.blockers().forEach(each -> text.append("  - ").append(Printable.of(each)).append('\n'));
+            link.blockers()
+                    .forEach(each -> text.append("  - ").append(Printable.of(each)).append('\n'));
         } else if (following) {
             text.append("\nNothing prevents a cutover.\n");
         }
@@ -47,7 +57,12 @@ final class LinkText {
     private static String topics(List<Topic> topics) {
         Table table = new Table("TOPIC", "STATE", "PARTITIONS", "COPIED", "LAG");
         for (Topic topic : topics) {
-            table.row(topic.name(), topic.state(), topic.partitions(), follows(topic) ? copied(topic.progress()) : "-", follows(topic) ? lag(topic.progress()) : "-");
+            table.row(
+                    topic.name(),
+                    topic.state(),
+                    topic.partitions(),
+                    follows(topic) ? copied(topic.progress()) : "-",
+                    follows(topic) ? lag(topic.progress()) : "-");
         }
         return topics.isEmpty() ? "The link has no topics.\n" : table.text();
     }

@@ -14,7 +14,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Lists links. */
-@Command(name = "list", description = "List the links, with their state and lag.", mixinStandardHelpOptions = true, footerHeading = "%nExamples:%n", footer = {"  mlog link list"})
+@Command(
+        name = "list",
+        description = "List the links, with their state and lag.",
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog link list"})
 final class ListLinksCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();

@@ -11,7 +11,10 @@ import picocli.CommandLine.Mixin;
 /** Pauses a link. */
 @Command(
         name = "pause",
-        description = {"Stop copying until the link is resumed.", "The linked topics stay readable."},
+        description = {
+            "Stop copying until the link is resumed.",
+            "The linked topics stay readable."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link pause old"})
@@ -23,7 +26,10 @@ final class PauseCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.show(output, admin.links().alter(AlterLink.Request.pausing(link.name, true, link.dryRun)), "paused");
+            return link.show(
+                    output,
+                    admin.links().alter(AlterLink.Request.pausing(link.name, true, link.dryRun)),
+                    "paused");
         }
     }
 }

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 /** Copies the stopped partitions of a link again. */
 @Command(
         name = "recopy",
-        description = {"Truncate the stopped partitions of a link, and copy them again.", "Each replica first saves the records that the source may lack in *-cut-*.log files. The command shows the partitions and asks for confirmation."},
+        description = {
+            "Truncate the stopped partitions of a link, and copy them again.",
+            "Each replica first saves the records that the source may lack in *-cut-*.log files. The command shows the partitions and asks for confirmation."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link recopy old --dry-run", "  mlog link recopy old --topics orders"})
@@ -24,18 +27,32 @@ final class RecopyCommand implements Callable<Integer> {
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private ChangeOptions link = new ChangeOptions();
 
-    @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
-    @Option(names = "--topics", paramLabel = "REGEX", description = "Only the topics whose whole name matches. Can be repeated.")
+    @Option(
+            names = "--topics",
+            paramLabel = "REGEX",
+            description = "Only the topics whose whole name matches. Can be repeated.")
     private List<String> topics = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.confirmAndRun(output, yes,
-                    dryRun -> admin.links().recopy(new RecopyLink.Request(link.name, SourceOptions.patterns(topics), dryRun)),
-                    "no selected partition of link %s is stopped".formatted(link.name), "the partitions are being copied again");
+            return link.confirmAndRun(
+                    output,
+                    yes,
+                    dryRun ->
+                            admin.links()
+                                    .recopy(
+                                            new RecopyLink.Request(
+                                                    link.name,
+                                                    SourceOptions.patterns(topics),
+                                                    dryRun)),
+                    "no selected partition of link %s is stopped".formatted(link.name),
+                    "the partitions are being copied again");
         }
     }
 }

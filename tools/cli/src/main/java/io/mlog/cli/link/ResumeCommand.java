@@ -11,7 +11,10 @@ import picocli.CommandLine.Mixin;
 /** Resumes a link. */
 @Command(
         name = "resume",
-        description = {"Continue a paused link, and restart its stopped partitions.", "A partition stops again if the cause remains."},
+        description = {
+            "Continue a paused link, and restart its stopped partitions.",
+            "A partition stops again if the cause remains."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link resume old"})
@@ -23,7 +26,10 @@ final class ResumeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.show(output, admin.links().alter(AlterLink.Request.pausing(link.name, false, link.dryRun)), "resumed");
+            return link.show(
+                    output,
+                    admin.links().alter(AlterLink.Request.pausing(link.name, false, link.dryRun)),
+                    "resumed");
         }
     }
 }

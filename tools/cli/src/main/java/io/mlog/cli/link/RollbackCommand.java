@@ -25,28 +25,47 @@ import picocli.CommandLine.ParameterException;
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link rollback old --dry-run", "  mlog link rollback old"})
 final class RollbackCommand extends SwitchCommand {
-    @Option(names = "--abort", description = "End an unfinished rollback, and make the topics writable here again.")
+    @Option(
+            names = "--abort",
+            description = "End an unfinished rollback, and make the topics writable here again.")
     private boolean abort;
 
-    @Option(names = "--no-fence", description = "With --abort: do not contact the source, because it is lost. Both clusters may then accept writes.")
+    @Option(
+            names = "--no-fence",
+            description =
+                    "With --abort: do not contact the source, because it is lost. Both clusters may then accept writes.")
     private boolean noFence;
 
-    @Option(names = "--reverse-from", paramLabel = "HOST:PORT,...", split = ",", hideParamSyntax = true,
-            description = "Addresses at which an mlog source reaches this cluster (default: the advertised addresses).")
+    @Option(
+            names = "--reverse-from",
+            paramLabel = "HOST:PORT,...",
+            split = ",",
+            hideParamSyntax = true,
+            description =
+                    "Addresses at which an mlog source reaches this cluster (default: the advertised addresses).")
     private List<String> reverseFrom = new ArrayList<>();
 
-    @Option(names = "--reverse-config", paramLabel = "FILE",
-            description = "TLS and SASL settings with which an mlog source reads from this cluster. They are sent to the source.")
+    @Option(
+            names = "--reverse-config",
+            paramLabel = "FILE",
+            description =
+                    "TLS and SASL settings with which an mlog source reads from this cluster. They are sent to the source.")
     private Optional<Path> reverseConfig = Optional.empty();
 
     @Override
     Request request() {
         if (noFence && !abort) {
-            throw new ParameterException(spec.commandLine(), "--no-fence applies only together with --abort");
+            throw new ParameterException(
+                    spec.commandLine(), "--no-fence applies only together with --abort");
         }
         Request request = request(Kind.ROLLBACK, abort, noFence);
         return reverseFrom.isEmpty() && reverseConfig.isEmpty()
                 ? request
-                : request.withReverse(new ReverseLink.Connection(reverseFrom, reverseConfig.map(file -> SourceOptions.read(file).linkProperties()).orElse(Map.of())));
+                : request.withReverse(
+                        new ReverseLink.Connection(
+                                reverseFrom,
+                                reverseConfig
+                                        .map(file -> SourceOptions.read(file).linkProperties())
+                                        .orElse(Map.of())));
     }
 }

@@ -19,27 +19,44 @@ import picocli.CommandLine.Spec;
 
 /** The options that define a link. */
 final class SourceOptions {
-    private static final Pattern RATE = Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d+)?) ?(?:([kmg])(i?))?(?-i:B?)(?:/s)?");
+    private static final Pattern RATE =
+            Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d+)?) ?(?:([kmg])(i?))?(?-i:B?)(?:/s)?");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
-    @Option(names = "--from", paramLabel = "HOST:PORT,...", split = ",", hideParamSyntax = true,
+    @Option(
+            names = "--from",
+            paramLabel = "HOST:PORT,...",
+            split = ",",
+            hideParamSyntax = true,
             description = "Bootstrap addresses of the source. The mlog brokers connect to them.")
     List<String> from = new ArrayList<>();
 
-    @Option(names = "--source-config", paramLabel = "FILE",
-            description = "TLS and SASL settings for the source: the properties of a Kafka client, or an mlog client file. The command reads the files that they name.")
+    @Option(
+            names = "--source-config",
+            paramLabel = "FILE",
+            description =
+                    "TLS and SASL settings for the source: the properties of a Kafka client, or an mlog client file. The command reads the files that they name.")
     private Optional<Path> config = Optional.empty();
 
-    @Option(names = "--topics", paramLabel = "REGEX",
-            description = "Copy the topics whose whole name matches. Can be repeated. A new link copies all topics by default.")
+    @Option(
+            names = "--topics",
+            paramLabel = "REGEX",
+            description =
+                    "Copy the topics whose whole name matches. Can be repeated. A new link copies all topics by default.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--exclude", paramLabel = "REGEX", description = "Omit the topics whose whole name matches. Can be repeated.")
+    @Option(
+            names = "--exclude",
+            paramLabel = "REGEX",
+            description = "Omit the topics whose whole name matches. Can be repeated.")
     private List<String> exclude = new ArrayList<>();
 
-    @Option(names = "--limit", paramLabel = "RATE", description = "Bandwidth limit in bytes per second, such as 50MB, or none.")
+    @Option(
+            names = "--limit",
+            paramLabel = "RATE",
+            description = "Bandwidth limit in bytes per second, such as 50MB, or none.")
     private Optional<String> limit = Optional.empty();
 
     List<String> topics() {
@@ -64,9 +81,14 @@ final class SourceOptions {
         }
         Matcher rate = RATE.matcher(limit.get().equals("none") ? "0" : limit.get());
         if (!rate.matches()) {
-            throw wrong("--limit is '%s', but must be bytes per second such as 500000 or 50MB, or none".formatted(limit.get()));
+            throw wrong(
+                    "--limit is '%s', but must be bytes per second such as 500000 or 50MB, or none"
+                            .formatted(limit.get()));
         }
-        int power = rate.group(2) == null ? 0 : 1 + "kmg".indexOf(rate.group(2).toLowerCase(Locale.ROOT));
+        int power =
+                rate.group(2) == null
+                        ? 0
+                        : 1 + "kmg".indexOf(rate.group(2).toLowerCase(Locale.ROOT));
         double unit = Math.pow("i".equalsIgnoreCase(rate.group(3)) ? 1024 : 1000, power);
         return OptionalLong.of((long) Math.ceil(Double.parseDouble(rate.group(1)) * unit));
     }
@@ -79,16 +101,21 @@ final class SourceOptions {
     /** The {@code MLOG_CLIENT_} variables are meant for this cluster, so they do not apply. */
     static ClientSettings read(Path file) {
         return ClientSettings.read(file)
-                .withVariables(Map.of("KAFKA_OPTS", System.getenv().getOrDefault("KAFKA_OPTS", "")));
+                .withVariables(
+                        Map.of("KAFKA_OPTS", System.getenv().getOrDefault("KAFKA_OPTS", "")));
     }
 
     /** The properties to send. Warns if their secrets would cross the network in plaintext. */
-    static Map<String, String> properties(Optional<ClientSettings> settings, ConnectionConfig target) {
-        Map<String, String> properties = settings.map(ClientSettings::linkProperties).orElse(Map.of());
+    static Map<String, String> properties(
+            Optional<ClientSettings> settings, ConnectionConfig target) {
+        Map<String, String> properties =
+                settings.map(ClientSettings::linkProperties).orElse(Map.of());
         if ((properties.containsKey("sasl.password") || properties.containsKey("ssl.keystore.key"))
                 && target.tls().isEmpty()
-                && !target.addresses().stream().allMatch(it -> it.host().matches("localhost|127\\.[\\d.]+|::1"))) {
-            target.notices().accept("the source's credentials are sent to this cluster without TLS");
+                && !target.addresses().stream()
+                        .allMatch(it -> it.host().matches("localhost|127\\.[\\d.]+|::1"))) {
+            target.notices()
+                    .accept("the source's credentials are sent to this cluster without TLS");
         }
         return properties;
     }

@@ -44,15 +44,23 @@ abstract class SwitchCommand implements Callable<Integer> {
     @Parameters(paramLabel = "LINK", description = "Name of the link.")
     private String name = "";
 
-    @Option(names = "--topics", paramLabel = "REGEX,...",
-            description = "Regular expressions for whole topic names (default: all topics of the link).")
+    @Option(
+            names = "--topics",
+            paramLabel = "REGEX,...",
+            description =
+                    "Regular expressions for whole topic names (default: all topics of the link).")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--timeout", paramLabel = "DURATION", converter = TimeSpan.class,
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = TimeSpan.class,
             description = "How long each step may wait without progress (default: 60s).")
     private Duration timeout = Duration.ofMinutes(1);
 
-    @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Option(names = "--dry-run", description = "Show the plan, but change nothing.")
@@ -66,7 +74,13 @@ abstract class SwitchCommand implements Callable<Integer> {
     abstract Request request() throws IOException;
 
     final Request request(Kind kind, boolean abort, boolean noFence) {
-        return new Request(name, kind, abort ? Action.ABORT : Action.PLAN, SourceOptions.patterns(topics), noFence, OptionalLong.of(timeout.toMillis()));
+        return new Request(
+                name,
+                kind,
+                abort ? Action.ABORT : Action.PLAN,
+                SourceOptions.patterns(topics),
+                noFence,
+                OptionalLong.of(timeout.toMillis()));
     }
 
     @Override
@@ -75,11 +89,15 @@ abstract class SwitchCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             Links links = admin.links();
             if (request.action() == Action.ABORT) {
-                output.tell(request.kind() == Kind.CUTOVER
-                        ? "The abort removes the source's fence from the topics that are not promoted."
-                        : "The abort makes the topics of the unfinished rollback writable in this cluster again, "
-                                + (request.noFence() ? "although the source may accept writes too." : "and fences them on the source."),
-                        "abort", request.kind().toString());
+                output.tell(
+                        request.kind() == Kind.CUTOVER
+                                ? "The abort removes the source's fence from the topics that are not promoted."
+                                : "The abort makes the topics of the unfinished rollback writable in this cluster again, "
+                                        + (request.noFence()
+                                                ? "although the source may accept writes too."
+                                                : "and fences them on the source."),
+                        "abort",
+                        request.kind().toString());
                 return dryRun ? 0 : execute(links, request, Phase.ABORTED);
             }
             Response plan = links.planSwitch(request);
@@ -89,7 +107,9 @@ abstract class SwitchCommand implements Callable<Integer> {
                 say("the %s cannot start; nothing was changed".formatted(request.kind()));
                 return 1;
             }
-            return dryRun || plan.topics().isEmpty() ? 0 : execute(links, request.with(Action.START, plan.topics()), Phase.DONE);
+            return dryRun || plan.topics().isEmpty()
+                    ? 0
+                    : execute(links, request.with(Action.START, plan.topics()), Phase.DONE);
         }
     }
 
@@ -103,11 +123,19 @@ abstract class SwitchCommand implements Callable<Integer> {
             lines.add("    undo: " + change.undo());
         }
         plan.notes().forEach(warning -> lines.add("warning: " + warning));
-        output.tell(String.join("\n", lines),
-                "topics", plan.topics(),
-                "changes", plan.changes().stream().map(each -> new TreeMap<>(Map.of("change", each.change(), "undo", each.undo()))).toList(),
-                "warnings", plan.notes(),
-                "blockers", plan.blockers());
+        output.tell(
+                String.join("\n", lines),
+                "topics",
+                plan.topics(),
+                "changes",
+                plan.changes().stream()
+                        .map(each ->
+                                new TreeMap<>(Map.of("change", each.change(), "undo", each.undo())))
+                        .toList(),
+                "warnings",
+                plan.notes(),
+                "blockers",
+                plan.blockers());
     }
 
     private int execute(Links links, Request request, Phase expected) throws IOException {
@@ -120,7 +148,9 @@ abstract class SwitchCommand implements Callable<Integer> {
             result = links.runSwitch(request, this::follow);
         } catch (MlogException failure) {
             if (failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
-                say("the %s may be unfinished: repeat the command to continue it".formatted(request.kind()));
+                say(
+                        "the %s may be unfinished: repeat the command to continue it"
+                                .formatted(request.kind()));
             }
             throw failure;
         }
@@ -128,7 +158,8 @@ abstract class SwitchCommand implements Callable<Integer> {
             say(result.status());
             return 1;
         }
-        output.tell(result.status(), "link", name, expected == Phase.DONE ? "done" : "aborted", true);
+        output.tell(
+                result.status(), "link", name, expected == Phase.DONE ? "done" : "aborted", true);
         return 0;
     }
 

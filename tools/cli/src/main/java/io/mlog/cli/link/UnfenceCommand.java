@@ -35,10 +35,14 @@ final class UnfenceCommand implements Callable<Integer> {
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "TOPIC", description = "Names of the topics (default: all fenced topics).")
+    @Parameters(
+            paramLabel = "TOPIC",
+            description = "Names of the topics (default: all fenced topics).")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Option(names = "--dry-run", description = "List the fenced topics, but change nothing.")
@@ -50,14 +54,25 @@ final class UnfenceCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             // A misspelled name must not be reported as a topic without a fence.
             topics.forEach(admin::describeTopic);
-            Map<String, String> fences = new TreeMap<>(admin.links().unfence(new UnfenceTopics.Request(topics, Optional.empty(), true)).fences());
+            Map<String, String> fences =
+                    new TreeMap<>(
+                            admin.links()
+                                    .unfence(
+                                            new UnfenceTopics.Request(
+                                                    topics, Optional.empty(), true))
+                                    .fences());
             if (fences.isEmpty()) {
                 output.tell("no selected topic is fenced", "unfenced", List.of());
                 return 0;
             }
-            fences.forEach((topic, cluster) -> output.tell(
-                    "%s is fenced for cluster %s; records that were written there are not returned".formatted(topic, cluster),
-                    "topic", topic, "cluster", cluster));
+            fences.forEach((topic, cluster) ->
+                    output.tell(
+                            "%s is fenced for cluster %s; records that were written there are not returned"
+                                    .formatted(topic, cluster),
+                            "topic",
+                            topic,
+                            "cluster",
+                            cluster));
             if (dryRun) {
                 return 0;
             }
@@ -66,7 +81,10 @@ final class UnfenceCommand implements Callable<Integer> {
             }
             List<String> names = List.copyOf(fences.keySet());
             admin.links().unfence(new UnfenceTopics.Request(names, Optional.empty(), false));
-            output.tell("this cluster accepts writes to %s again".formatted(String.join(", ", names)), "unfenced", names);
+            output.tell(
+                    "this cluster accepts writes to %s again".formatted(String.join(", ", names)),
+                    "unfenced",
+                    names);
             return 0;
         }
     }

@@ -17,11 +17,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Compares a link with its source. */
-@Command(name = "verify",
-        description = {"Compare the records and group offsets with the source.",
+@Command(
+        name = "verify",
+        description = {
+            "Compare the records and group offsets with the source.",
             "Clients can keep running. The command reads every record in both clusters, without the link's bandwidth limit,"
-                    + " and prints the first difference of each partition. The exit code is 1 if anything differs."},
-        mixinStandardHelpOptions = true, footerHeading = "%nExamples:%n",
+                    + " and prints the first difference of each partition. The exit code is 1 if anything differs."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
         footer = {"  mlog link verify old", "  mlog link verify old --topics 'orders.*'"})
 final class VerifyLinkCommand implements Callable<Integer> {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -33,8 +37,13 @@ final class VerifyLinkCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The name of the link.")
     private String name = "";
 
-    @Option(names = "--topics", paramLabel = "REGEX", split = ",(?![^{]*})", splitSynopsisLabel = ",",
-            description = "Regular expressions for whole topic names (default: all topics of the link).")
+    @Option(
+            names = "--topics",
+            paramLabel = "REGEX",
+            split = ",(?![^{]*})",
+            splitSynopsisLabel = ",",
+            description =
+                    "Regular expressions for whole topic names (default: all topics of the link).")
     private List<String> topics = new ArrayList<>();
 
     private long progressNanos = System.nanoTime();
@@ -46,19 +55,43 @@ final class VerifyLinkCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             VerifyLink.Response total = admin.links().verify(name, topics, this::print);
             int differences = total.differences().size();
-            String compacted = total.compacted() == 0 ? ""
-                    : "Skipped %s of compacted topics that only one cluster still has.\n".formatted(Plural.of(total.compacted(), "record"));
-            output.tell("%s%s, and the offsets of %s: %s.".formatted(compacted, compared(total), Plural.of(total.groups(), "group"),
-                            differences == 0 ? "no differences" : Plural.of(differences, "difference")),
-                    "link", name, "partitions", total.partitions(), "records", total.records(), "compacted", total.compacted(),
-                    "groups", total.groups(), "differences", differences);
+            String compacted =
+                    total.compacted() == 0
+                            ? ""
+                            : "Skipped %s of compacted topics that only one cluster still has.\n"
+                                    .formatted(Plural.of(total.compacted(), "record"));
+            output.tell(
+                    "%s%s, and the offsets of %s: %s."
+                            .formatted(
+                                    compacted,
+                                    compared(total),
+                                    Plural.of(total.groups(), "group"),
+                                    differences == 0
+                                            ? "no differences"
+                                            : Plural.of(differences, "difference")),
+                    "link",
+                    name,
+                    "partitions",
+                    total.partitions(),
+                    "records",
+                    total.records(),
+                    "compacted",
+                    total.compacted(),
+                    "groups",
+                    total.groups(),
+                    "differences",
+                    differences);
             return differences == 0 ? 0 : 1;
         }
     }
 
     private void print(VerifyLink.Response soFar) {
-        soFar.notes().stream().skip(printedNotes).forEach(each -> output.tell("note: " + each, "note", each));
-        soFar.differences().stream().skip(printedDifferences).forEach(each -> output.tell("difference: " + each, "difference", each));
+        soFar.notes().stream()
+                .skip(printedNotes)
+                .forEach(each -> output.tell("note: " + each, "note", each));
+        soFar.differences().stream()
+                .skip(printedDifferences)
+                .forEach(each -> output.tell("difference: " + each, "difference", each));
         printedNotes = soFar.notes().size();
         printedDifferences = soFar.differences().size();
         if (soFar.cursor().isPresent() && System.nanoTime() - progressNanos > PROGRESS_NANOS) {
@@ -69,6 +102,9 @@ final class VerifyLinkCommand implements Callable<Integer> {
     }
 
     private static String compared(VerifyLink.Response total) {
-        return "Compared %s in %s".formatted(Plural.of(total.records(), "record"), Plural.of(total.partitions(), "partition"));
+        return "Compared %s in %s"
+                .formatted(
+                        Plural.of(total.records(), "record"),
+                        Plural.of(total.partitions(), "partition"));
     }
 }

@@ -60,6 +60,8 @@ public final class TimeSpan implements ITypeConverter<Duration> {
         if (span.toHours() > 0) {
             return span.toHours() + " h " + span.toMinutesPart() + " min";
         }
-        return (span.toMinutes() > 0 ? span.toMinutes() + " min " : "") + span.toSecondsPart() + " s";
+        return (span.toMinutes() > 0 ? span.toMinutes() + " min " : "")
+                + span.toSecondsPart()
+                + " s";
     }
 }

@@ -219,7 +219,8 @@ public final class ImageCodec {
                         : Map.of();
         ClusterDefaults defaults =
                 safeguards ? SafeguardFields.takeDefaults(in) : ClusterDefaults.NONE;
-        LinksImage links = level >= MetadataLevel.LINKS ? LinkFields.takeImage(in) : LinksImage.EMPTY;
+        LinksImage links =
+                level >= MetadataLevel.LINKS ? LinkFields.takeImage(in) : LinksImage.EMPTY;
         in.end();
         ClusterDefaults.InEffect inEffect = defaults.inEffect(level, configs);
         return new MetadataImage(

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 final class LinkFields {
     private static final int LEAST_ENTRY_BYTES = 2 * Integer.BYTES;
     private static final Comparator<TopicId> BY_BITS =
-            Comparator.comparingLong(TopicId::mostSignificantBits).thenComparingLong(TopicId::leastSignificantBits);
+            Comparator.comparingLong(TopicId::mostSignificantBits)
+                    .thenComparingLong(TopicId::leastSignificantBits);
 
     private LinkFields() {}
 
@@ -39,7 +40,10 @@ final class LinkFields {
         return new LinksImage(
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeText, () -> takeLink(in)),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, () -> takeTopic(in)),
-                in.takeMap(LEAST_ENTRY_BYTES, in::takeText, () -> AccessImage.EMPTY.with(AccessFields.take(in))),
+                in.takeMap(
+                        LEAST_ENTRY_BYTES,
+                        in::takeText,
+                        () -> AccessImage.EMPTY.with(AccessFields.take(in))),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeText, () -> takeGroups(in)),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText),
@@ -81,10 +85,12 @@ final class LinkFields {
         out.putInt(topic.promotionEpoch());
         out.putList(topic.cutoverOffsets(), out::putLong);
         out.putByte(topic.rolledBack() ? 1 : 0);
-        out.putMap(topic.stopped(), (partition, stop) -> {
-            out.putInt(partition);
-            put(stop, out);
-        });
+        out.putMap(
+                topic.stopped(),
+                (partition, stop) -> {
+                    out.putInt(partition);
+                    put(stop, out);
+                });
         putTruncations(topic.truncations(), out);
         out.putOptional(topic.sourceFence().orElse(null), fence -> put(fence, out));
     }
@@ -110,7 +116,8 @@ final class LinkFields {
     }
 
     static LinkedTopic.Stop takeStop(FieldReader in) {
-        return new LinkedTopic.Stop(takeConstant(LinkedTopic.StopCause.class, in), in.takeLong(), in.takeText());
+        return new LinkedTopic.Stop(
+                takeConstant(LinkedTopic.StopCause.class, in), in.takeLong(), in.takeText());
     }
 
     static void put(LinkedTopic.Fence fence, FieldWriter out) {
@@ -119,19 +126,26 @@ final class LinkFields {
     }
 
     static LinkedTopic.Fence takeFence(FieldReader in) {
-        return new LinkedTopic.Fence(takeConstant(LinkedTopic.FenceMethod.class, in), Optional.ofNullable(in.takeOptional(in::takeText)));
+        return new LinkedTopic.Fence(
+                takeConstant(LinkedTopic.FenceMethod.class, in),
+                Optional.ofNullable(in.takeOptional(in::takeText)));
     }
 
     static void putTruncations(Map<Integer, LinkedTopic.Truncation> truncations, FieldWriter out) {
-        out.putMap(truncations, (partition, truncation) -> {
-            out.putInt(partition);
-            out.putLong(truncation.offset());
-            out.putLong(truncation.saveFrom());
-        });
+        out.putMap(
+                truncations,
+                (partition, truncation) -> {
+                    out.putInt(partition);
+                    out.putLong(truncation.offset());
+                    out.putLong(truncation.saveFrom());
+                });
     }
 
     static Map<Integer, LinkedTopic.Truncation> takeTruncations(FieldReader in) {
-        return in.takeMap(LEAST_ENTRY_BYTES, in::takeInt, () -> new LinkedTopic.Truncation(in.takeLong(), in.takeLong()));
+        return in.takeMap(
+                LEAST_ENTRY_BYTES,
+                in::takeInt,
+                () -> new LinkedTopic.Truncation(in.takeLong(), in.takeLong()));
     }
 
     static void putGroups(Set<String> groups, FieldWriter out) {
@@ -143,22 +157,28 @@ final class LinkFields {
     }
 
     private static <V> void putByName(Map<String, V> map, Consumer<V> put, FieldWriter out) {
-        out.putMap(map, (name, value) -> {
-            out.putText(name);
-            put.accept(value);
-        });
+        out.putMap(
+                map,
+                (name, value) -> {
+                    out.putText(name);
+                    put.accept(value);
+                });
     }
 
     private static <V> void putById(Map<TopicId, V> map, Consumer<V> put, FieldWriter out) {
-        out.putList(map.entrySet().stream().sorted(Map.Entry.comparingByKey(BY_BITS)).toList(), entry -> {
-            out.putTopicId(entry.getKey());
-            put.accept(entry.getValue());
-        });
+        out.putList(
+                map.entrySet().stream().sorted(Map.Entry.comparingByKey(BY_BITS)).toList(),
+                entry -> {
+                    out.putTopicId(entry.getKey());
+                    put.accept(entry.getValue());
+                });
     }
 
     private static <E extends Enum<E>> E takeConstant(Class<E> type, FieldReader in) {
         String name = in.takeText();
-        return EnumSet.allOf(type).stream().filter(constant -> constant.name().equals(name)).findAny()
+        return EnumSet.allOf(type).stream()
+                .filter(constant -> constant.name().equals(name))
+                .findAny()
                 .orElseThrow(() -> in.damaged("the unknown constant " + name));
     }
 }

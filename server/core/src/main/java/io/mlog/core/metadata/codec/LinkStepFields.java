@@ -138,22 +138,40 @@ final class LinkStepFields {
             case ALTER -> new LinkStep.Alter(LinkFields.takeLink(in), LinkFields.takeLink(in));
             case DELETE -> new LinkStep.Delete(in.takeText(), in.takeFlag());
             case COPY_ACCESS -> new LinkStep.CopyAccess(in.takeText(), AccessFields.take(in));
-            case MOVE_GROUPS -> new LinkStep.MoveGroups(in.takeText(), LinkFields.takeGroups(in), LinkFields.takeGroups(in));
-            case ADD_TOPIC -> new LinkStep.AddTopic(in.takeText(), in.takeText(), in.takeTopicId(), in.takeInt(), in.takeTexts(), in.takeInt());
-            case ADOPT_TOPIC -> new LinkStep.AdoptTopic(in.takeText(), in.takeTopicId(), in.takeInt());
+            case MOVE_GROUPS ->
+                    new LinkStep.MoveGroups(
+                            in.takeText(), LinkFields.takeGroups(in), LinkFields.takeGroups(in));
+            case ADD_TOPIC ->
+                    new LinkStep.AddTopic(
+                            in.takeText(),
+                            in.takeText(),
+                            in.takeTopicId(),
+                            in.takeInt(),
+                            in.takeTexts(),
+                            in.takeInt());
+            case ADOPT_TOPIC ->
+                    new LinkStep.AdoptTopic(in.takeText(), in.takeTopicId(), in.takeInt());
             case FENCE_FOR -> new LinkStep.FenceFor(in.takeTopicId(), in.takeText());
             case UNFENCE_FOR -> new LinkStep.UnfenceFor(in.takeTopicId(), in.takeText());
-            case ADD_PARTITIONS -> new LinkStep.AddPartitions(in.takeTopicId(), in.takeInt(), in.takeInt());
+            case ADD_PARTITIONS ->
+                    new LinkStep.AddPartitions(in.takeTopicId(), in.takeInt(), in.takeInt());
             case SET_CONFIGS -> new LinkStep.SetConfigs(in.takeTopicId(), in.takeTexts());
             case RAISE_EPOCH -> new LinkStep.RaiseEpoch(in.takeTopicId(), in.takeInt());
-            case STOP -> new LinkStep.Stop(in.takeTopicId(), in.takeInt(), in.takeInt(), LinkFields.takeStop(in));
+            case STOP ->
+                    new LinkStep.Stop(
+                            in.takeTopicId(), in.takeInt(), in.takeInt(), LinkFields.takeStop(in));
             case RESUME -> new LinkStep.Resume(in.takeTopicId());
             case RECOPY -> new LinkStep.Recopy(in.takeTopicId(), LinkFields.takeTruncations(in));
-            case RECORD_FENCE -> new LinkStep.RecordFence(in.takeTopicId(), LinkFields.takeFence(in));
+            case RECORD_FENCE ->
+                    new LinkStep.RecordFence(in.takeTopicId(), LinkFields.takeFence(in));
             case CLEAR_FENCE -> new LinkStep.ClearFence(in.takeTopicId());
-            case CUT_OVER -> new LinkStep.CutOver(in.takeTopicId(), in.takeList(Long.BYTES, in::takeLong), in.takeFlag());
+            case CUT_OVER ->
+                    new LinkStep.CutOver(
+                            in.takeTopicId(), in.takeList(Long.BYTES, in::takeLong), in.takeFlag());
             case BEGIN_FAILOVER -> new LinkStep.BeginFailover(in.takeTopicId());
-            case FINISH_FAILOVER -> new LinkStep.FinishFailover(in.takeTopicId(), in.takeList(Long.BYTES, in::takeLong));
+            case FINISH_FAILOVER ->
+                    new LinkStep.FinishFailover(
+                            in.takeTopicId(), in.takeList(Long.BYTES, in::takeLong));
             case BEGIN_ROLLBACK -> new LinkStep.BeginRollback(in.takeTopicId());
             case ABORT_ROLLBACK -> new LinkStep.AbortRollback(in.takeTopicId());
             case FINISH_ROLLBACK -> new LinkStep.FinishRollback(in.takeTopicId());

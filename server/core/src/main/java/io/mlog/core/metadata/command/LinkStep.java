@@ -52,7 +52,14 @@ public sealed interface LinkStep {
      *
      * @param sourceEpoch the highest leader epoch of the topic on the source
      */
-    record AddTopic(String link, String name, TopicId topic, int partitions, Map<String, String> configs, int sourceEpoch) implements LinkStep {
+    record AddTopic(
+            String link,
+            String name,
+            TopicId topic,
+            int partitions,
+            Map<String, String> configs,
+            int sourceEpoch)
+            implements LinkStep {
         public AddTopic {
             configs = Map.copyOf(configs);
         }
@@ -86,7 +93,8 @@ public sealed interface LinkStep {
     record RaiseEpoch(TopicId topic, int sourceEpoch) implements Sync {}
 
     /** Stops a partition; ignored if it is not being copied, or has another leader epoch. */
-    record Stop(TopicId topic, int partition, int leaderEpoch, LinkedTopic.Stop stop) implements Sync {}
+    record Stop(TopicId topic, int partition, int leaderEpoch, LinkedTopic.Stop stop)
+            implements Sync {}
 
     /** Removes the stops of a topic. A leader stops its partition again if the cause remains. */
     record Resume(TopicId topic) implements Sync {}

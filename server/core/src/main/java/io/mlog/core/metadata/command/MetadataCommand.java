@@ -378,8 +378,8 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Applies steps of cluster links in their order, all of them or none. From {@link MetadataLevel}
-     * 11 on.
+     * Applies steps of cluster links in their order, all of them or none. From {@link
+     * MetadataLevel} 11 on.
      *
      * @param steps at most {@link io.mlog.core.metadata.image.MetadataLimits#CHANGES_AT_ONCE}
      */

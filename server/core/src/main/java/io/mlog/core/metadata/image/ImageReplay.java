@@ -125,7 +125,7 @@ public final class ImageReplay {
                 loweredMinIsr.remove(deleted.name());
                 changedNames.put(deleted.id(), null);
                 remote.remove(deleted.id());
-                }
+            }
             case MetadataRecord.LinkChanged changed -> links.put(changed.link());
             case MetadataRecord.LinkDeleted deleted -> links.removeLink(deleted.name());
             case MetadataRecord.LinkedTopicChanged changed -> links.put(changed.topic());

@@ -37,20 +37,56 @@ public record Link(
 
     /** All strings of the definition, for limits and estimates of its size. */
     public Stream<String> texts() {
-        return Stream.of(List.of(name, sourceClusterId, secrets.encrypted()), bootstrap.stream().map(HostPort::host).toList(), properties.keySet(), properties.values(), include, exclude)
+        return Stream.of(
+                        List.of(name, sourceClusterId, secrets.encrypted()),
+                        bootstrap.stream().map(HostPort::host).toList(),
+                        properties.keySet(),
+                        properties.values(),
+                        include,
+                        exclude)
                 .flatMap(Collection::stream);
     }
 
     public Link withPaused(boolean other) {
-        return new Link(name, sourceClusterId, sourceIsMlog, bootstrap, properties, secrets, include, exclude, bytesPerSecond, other);
+        return new Link(
+                name,
+                sourceClusterId,
+                sourceIsMlog,
+                bootstrap,
+                properties,
+                secrets,
+                include,
+                exclude,
+                bytesPerSecond,
+                other);
     }
 
     public Link withMlogSource() {
-        return new Link(name, sourceClusterId, true, bootstrap, properties, secrets, include, exclude, bytesPerSecond, paused);
+        return new Link(
+                name,
+                sourceClusterId,
+                true,
+                bootstrap,
+                properties,
+                secrets,
+                include,
+                exclude,
+                bytesPerSecond,
+                paused);
     }
 
     public Link withSecrets(Secrets other) {
-        return new Link(name, sourceClusterId, sourceIsMlog, bootstrap, properties, other, include, exclude, bytesPerSecond, paused);
+        return new Link(
+                name,
+                sourceClusterId,
+                sourceIsMlog,
+                bootstrap,
+                properties,
+                other,
+                include,
+                exclude,
+                bytesPerSecond,
+                paused);
     }
 
     /**

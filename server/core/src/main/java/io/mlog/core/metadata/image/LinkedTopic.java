@@ -31,8 +31,8 @@ public record LinkedTopic(
         Optional<Fence> sourceFence) {
 
     /**
-     * How far the local leader epoch starts above the source's. Java clients ignore metadata with
-     * a lower epoch than one that they have seen in a batch or a committed offset.
+     * How far the local leader epoch starts above the source's. Java clients ignore metadata with a
+     * lower epoch than one that they have seen in a batch or a committed offset.
      */
     public static final int EPOCH_MARGIN = 1_000_000;
 
@@ -43,7 +43,17 @@ public record LinkedTopic(
     }
 
     public static LinkedTopic following(TopicId id, String link) {
-        return new LinkedTopic(id, link, LinkState.FOLLOWING, false, -1, List.of(), false, Map.of(), Map.of(), Optional.empty());
+        return new LinkedTopic(
+                id,
+                link,
+                LinkState.FOLLOWING,
+                false,
+                -1,
+                List.of(),
+                false,
+                Map.of(),
+                Map.of(),
+                Optional.empty());
     }
 
     /** Whether the source's leader epoch has used up half of the margin. */
@@ -53,7 +63,9 @@ public record LinkedTopic(
 
     /** Whether the partition's leader should fetch from the source, unless the link is paused. */
     public boolean copies(int partition) {
-        return state == LinkState.FOLLOWING && !stopped.containsKey(partition) && !truncations.containsKey(partition);
+        return state == LinkState.FOLLOWING
+                && !stopped.containsKey(partition)
+                && !truncations.containsKey(partition);
     }
 
     /** The first offset that local clients could write; 0 in a partition that was added later. */
@@ -62,27 +74,87 @@ public record LinkedTopic(
     }
 
     public LinkedTopic promoting(boolean byFailover, int epoch) {
-        return new LinkedTopic(id, link, LinkState.PROMOTING, byFailover, epoch, cutoverOffsets, rolledBack, Map.of(), truncations, sourceFence);
+        return new LinkedTopic(
+                id,
+                link,
+                LinkState.PROMOTING,
+                byFailover,
+                epoch,
+                cutoverOffsets,
+                rolledBack,
+                Map.of(),
+                truncations,
+                sourceFence);
     }
 
     public LinkedTopic promotedAt(List<Long> offsets) {
-        return new LinkedTopic(id, link, LinkState.PROMOTED, failedOver, promotionEpoch, offsets, rolledBack, stopped, truncations, sourceFence);
+        return new LinkedTopic(
+                id,
+                link,
+                LinkState.PROMOTED,
+                failedOver,
+                promotionEpoch,
+                offsets,
+                rolledBack,
+                stopped,
+                truncations,
+                sourceFence);
     }
 
     public LinkedTopic fenced(boolean finished) {
-        return new LinkedTopic(id, link, LinkState.FENCED, failedOver, promotionEpoch, cutoverOffsets, finished, stopped, truncations, sourceFence);
+        return new LinkedTopic(
+                id,
+                link,
+                LinkState.FENCED,
+                failedOver,
+                promotionEpoch,
+                cutoverOffsets,
+                finished,
+                stopped,
+                truncations,
+                sourceFence);
     }
 
     public LinkedTopic withStopped(Map<Integer, Stop> other) {
-        return new LinkedTopic(id, link, state, failedOver, promotionEpoch, cutoverOffsets, rolledBack, other, truncations, sourceFence);
+        return new LinkedTopic(
+                id,
+                link,
+                state,
+                failedOver,
+                promotionEpoch,
+                cutoverOffsets,
+                rolledBack,
+                other,
+                truncations,
+                sourceFence);
     }
 
     public LinkedTopic withTruncations(Map<Integer, Truncation> other) {
-        return new LinkedTopic(id, link, state, failedOver, promotionEpoch, cutoverOffsets, rolledBack, stopped, other, sourceFence);
+        return new LinkedTopic(
+                id,
+                link,
+                state,
+                failedOver,
+                promotionEpoch,
+                cutoverOffsets,
+                rolledBack,
+                stopped,
+                other,
+                sourceFence);
     }
 
     public LinkedTopic withSourceFence(Optional<Fence> other) {
-        return new LinkedTopic(id, link, state, failedOver, promotionEpoch, cutoverOffsets, rolledBack, stopped, truncations, other);
+        return new LinkedTopic(
+                id,
+                link,
+                state,
+                failedOver,
+                promotionEpoch,
+                cutoverOffsets,
+                rolledBack,
+                stopped,
+                truncations,
+                other);
     }
 
     /**
@@ -114,7 +186,8 @@ public record LinkedTopic(
      * A truncation of all replicas of a partition.
      *
      * @param offset the first offset to remove
-     * @param saveFrom the first offset to save in a file beforehand; {@link Long#MAX_VALUE} for none
+     * @param saveFrom the first offset to save in a file beforehand; {@link Long#MAX_VALUE} for
+     *     none
      */
     public record Truncation(long offset, long saveFrom) {}
 

@@ -50,9 +50,11 @@ final class LinksDraft {
 
     void removeTopic(TopicId id, List<PartitionImage> partitions) {
         for (PartitionImage each : partitions) {
-            firstEpoch = Math.max(firstEpoch, Math.max(each.leaderEpoch(), each.partitionEpoch()) + 1);
+            firstEpoch =
+                    Math.max(firstEpoch, Math.max(each.leaderEpoch(), each.partitionEpoch()) + 1);
         }
-        LinkedTopic topic = changedTopics.containsKey(id) ? changedTopics.get(id) : before.topics().get(id);
+        LinkedTopic topic =
+                changedTopics.containsKey(id) ? changedTopics.get(id) : before.topics().get(id);
         if (topic != null) {
             changedTopics.put(id, null);
             if (topic.state() != LinkState.FOLLOWING && !topic.rolledBack()) {
@@ -67,11 +69,12 @@ final class LinksDraft {
     void removeLink(String name) {
         LinksImage present = image();
         present.topicsOf(name).forEach(topic -> changedTopics.put(topic.id(), null));
-        present.deletedTopics().forEach((id, link) -> {
-            if (link.equals(name)) {
-                changedDeletions.put(id, null);
-            }
-        });
+        present.deletedTopics()
+                .forEach((id, link) -> {
+                    if (link.equals(name)) {
+                        changedDeletions.put(id, null);
+                    }
+                });
         links.remove(name);
         copiedAccess.remove(name);
         movedGroups.remove(name);
@@ -79,7 +82,8 @@ final class LinksDraft {
 
     /** Returns the earlier instance if nothing has changed, which makes comparisons cheap. */
     LinksImage image() {
-        if (changedTopics.isEmpty() && changedFences.isEmpty()
+        if (changedTopics.isEmpty()
+                && changedFences.isEmpty()
                 && links.map().equals(before.byName())
                 && copiedAccess.map().equals(before.copiedAccess())
                 && movedGroups.map().equals(before.movedGroups())

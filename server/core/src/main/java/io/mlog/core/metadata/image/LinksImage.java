@@ -20,8 +20,8 @@ import java.util.TreeMap;
  *     still write to these topics.
  * @param deletedTopics the link of each topic that was deleted after its promotion. That link does
  *     not copy the source's outdated topic again.
- * @param firstEpoch above the leader and partition epochs of every deleted topic. A link can bring a
- *     deleted topic ID back, and a broker that has missed the deletion would ignore lower epochs.
+ * @param firstEpoch above the leader and partition epochs of every deleted topic. A link can bring
+ *     a deleted topic ID back, and a broker that has missed the deletion would ignore lower epochs.
  */
 public record LinksImage(
         Map<String, Link> byName,
@@ -32,7 +32,8 @@ public record LinksImage(
         Map<TopicId, String> deletedTopics,
         int firstEpoch) {
 
-    public static final LinksImage EMPTY = new LinksImage(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0);
+    public static final LinksImage EMPTY =
+            new LinksImage(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0);
 
     public LinksImage {
         byName = Map.copyOf(byName);
@@ -54,8 +55,12 @@ public record LinksImage(
 
     /** The link of that name. Throws {@link MlogException} if there is none. */
     public Link existing(String name) {
-        return link(name).orElseThrow(() -> new MlogException(ErrorCode.RESOURCE_NOT_FOUND,
-                "link '%s' does not exist: mlog link list shows the links of this cluster".formatted(name)));
+        return link(name)
+                .orElseThrow(() ->
+                        new MlogException(
+                                ErrorCode.RESOURCE_NOT_FOUND,
+                                "link '%s' does not exist: mlog link list shows the links of this cluster"
+                                        .formatted(name)));
     }
 
     public Optional<LinkedTopic> topic(TopicId id) {
@@ -94,14 +99,23 @@ public record LinksImage(
                             : new LinkView.Truncating(
                                     topic.link(), truncation.offset(), truncation.saveFrom());
             case PROMOTING -> new LinkView.Promoting(topic.link(), topic.promotionEpoch());
-            case PROMOTED -> fenceOf(id, new LinkView.Writable(topic.cutoverOffset(partition), topic.promotionEpoch()));
-            case FENCED -> new LinkView.Fenced("the source of link '%s'".formatted(topic.link()), topic.cutoverOffset(partition));
+            case PROMOTED ->
+                    fenceOf(
+                            id,
+                            new LinkView.Writable(
+                                    topic.cutoverOffset(partition), topic.promotionEpoch()));
+            case FENCED ->
+                    new LinkView.Fenced(
+                            "the source of link '%s'".formatted(topic.link()),
+                            topic.cutoverOffset(partition));
         };
     }
 
     private LinkView fenceOf(TopicId id, LinkView.Writable unfenced) {
         String cluster = fences.get(id);
-        return cluster == null ? unfenced : new LinkView.Fenced("cluster " + cluster, unfenced.rollbackOffset());
+        return cluster == null
+                ? unfenced
+                : new LinkView.Fenced("cluster " + cluster, unfenced.rollbackOffset());
     }
 
     /** Whether neither a link nor a fence keeps clients from writing to the topic. */

@@ -30,7 +30,9 @@ public final class ProducerIdRange {
     public static long nextOwn(MetadataImage image) {
         long next = image.nextProducerId();
         // Adding the counter keeps the IDs that a quorum recovery has skipped unused.
-        return next >= SHARED_END ? next : next + SHARED_END + scatter(image, LAST_START - SHARED_END);
+        return next >= SHARED_END
+                ? next
+                : next + SHARED_END + scatter(image, LAST_START - SHARED_END);
     }
 
     /** Where a restored cluster continues, so that two clones of one backup use different IDs. */

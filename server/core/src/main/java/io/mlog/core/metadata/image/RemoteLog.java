@@ -18,8 +18,9 @@ import java.util.List;
  * @param maxTimestampMs no uploaded record has a larger timestamp
  * @param uploadedMs time of the last upload, in ms since the epoch
  * @param oldest lets retention decide without reading the manifest
- * @param gaps the offsets that restores and failovers have skipped, in ascending order. They outlive the objects,
- *     because local logs and committed offsets may still span them. From metadata version 11.
+ * @param gaps the offsets that restores and failovers have skipped, in ascending order. They
+ *     outlive the objects, because local logs and committed offsets may still span them. From
+ *     metadata version 11.
  */
 public record RemoteLog(
         long start,
@@ -137,9 +138,7 @@ public record RemoteLog(
 
     /** Without any record or gap, for a log that starts again at offset 0. */
     public RemoteLog reset() {
-        return isUsed()
-                ? new RemoteLog(0, 0, -1, 0, -1, 0, cleared().version, Oldest.NONE)
-                : NONE;
+        return isUsed() ? new RemoteLog(0, 0, -1, 0, -1, 0, cleared().version, Oldest.NONE) : NONE;
     }
 
     /**
