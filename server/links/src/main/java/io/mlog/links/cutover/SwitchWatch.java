@@ -1,5 +1,6 @@
 package io.mlog.links.cutover;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
@@ -25,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * Reports writes to the source after a cutover, and switches that were left unfinished. It never
+ * Reports writes to the source after a cutover or failover, and switches that were left unfinished. It never
  * changes the source. Thread-safe.
  */
 public final class SwitchWatch implements LinkTask {
@@ -68,6 +69,9 @@ public final class SwitchWatch implements LinkTask {
                                 : afterCutover(topic, ends));
             }
         } catch (MlogException failure) {
+            if (watched.stream().allMatch(topic -> topic.linked().failedOver())) {
+                return; // The source is expected to be offline.
+            }
             throw new MlogException(
                     failure.code(),
                     "cannot check for writes after the cutover (%s); if the source is retired, run 'mlog link delete %s'"
@@ -87,10 +91,9 @@ public final class SwitchWatch implements LinkTask {
     /** The fence of an mlog source is complete. */
     private static boolean isWatched(LinkedTopic topic) {
         return topic.state() == LinkState.PROMOTED
-                && !topic.failedOver()
-                && topic.sourceFence()
+                && (topic.failedOver() || topic.sourceFence()
                         .filter(fence -> fence.method() == FenceMethod.MLOG)
-                        .isEmpty();
+                        .isEmpty());
     }
 
     /** The source may have more partitions than this cluster. */
@@ -104,7 +107,12 @@ public final class SwitchWatch implements LinkTask {
                 return late;
             }
             long cutover = topic.linked().cutoverOffset(index);
-            if (end.logEnd() > cutover) {
+            if (topic.linked().failedOver()) {
+                // Only the failover's abort markers lie between the copied records and the gap.
+                if (end.logEnd() > Math.max(0, cutover - RemoteLog.GAP_OFFSETS)) {
+                    late.add("%s up to offset %s".formatted(name, end.logEnd() - 1));
+                }
+            } else if (end.logEnd() > cutover) {
                 late.add("%s offsets %s to %s".formatted(name, cutover, end.logEnd() - 1));
             }
         }
@@ -125,10 +133,7 @@ public final class SwitchWatch implements LinkTask {
                             FindingCause.LINK_LATE_WRITES,
                             topic.name(),
                             late.size(),
-                            ("the source of link %s has records or transaction markers from after the cutover: %s."
-                                            + " Move their producers to this cluster, and produce the missing records here."
-                                            + " Compare first, because the link may have copied the earliest ones")
-                                    .formatted(link.name(), MovingTopic.listed(late)));
+                            lateSentence(link, topic, MovingTopic.listed(late)));
                 }
                 if (!moving.contains(topic.name())) {
                     unfinished(link, topic)
@@ -142,6 +147,18 @@ public final class SwitchWatch implements LinkTask {
                 }
             }
         }
+    }
+
+    private static String lateSentence(Link link, MovingTopic topic, String offsets) {
+        if (topic.linked().failedOver()) {
+            return ("the source of link %s is running after the failover, and has records that this cluster lacks: %s."
+                            + " Keep the clients away from the source, and produce the records that you need here")
+                    .formatted(link.name(), offsets);
+        }
+        return ("the source of link %s has records or transaction markers from after the cutover: %s."
+                        + " Move their producers to this cluster, and produce the missing records here."
+                        + " Compare first, because the link may have copied the earliest ones")
+                .formatted(link.name(), offsets);
     }
 
     private static Optional<String> unfinished(Link link, MovingTopic topic) {
