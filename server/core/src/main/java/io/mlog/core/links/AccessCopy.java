@@ -40,15 +40,15 @@ public final class AccessCopy {
      * to all users may be the fence of an earlier cutover.
      */
     public static boolean follows(MetadataImage image, String link, Acl acl) {
+        // Revoking access to the retired source must not lock out the clients that have moved.
         if (acl.resourceType() != ResourceType.TOPIC) {
-            return true;
+            boolean restricts = acl.allow() == image.access().acls().contains(acl);
+            return !restricts
+                    || acl.resourceType() == ResourceType.CLUSTER
+                    || !usesPromotedTopic(image, link, acl.principal());
         }
         if (acl.prefixed() || acl.name().equals(Acl.ANY)) {
-            // Revoking access to the source's retired topics must not lock out the moved clients.
-            return image.links().topicsOf(link).stream()
-                    .filter(topic -> topic.state() == LinkState.PROMOTED)
-                    .flatMap(topic -> image.topic(topic.id()).stream())
-                    .noneMatch(topic -> !acl.prefixed() || topic.name().startsWith(acl.name()));
+            return !matchesPromotedTopic(image, link, acl);
         }
         Optional<TopicImage> local = image.topic(acl.name());
         return local.isEmpty()
@@ -62,6 +62,20 @@ public final class AccessCopy {
                                         && topic.state() == LinkState.FOLLOWING
                                         && topic.sourceFence().isEmpty())
                         .isPresent();
+    }
+
+    private static boolean usesPromotedTopic(MetadataImage image, String link, String principal) {
+        return image.access().acls().stream()
+                .filter(acl -> acl.allow() && acl.resourceType() == ResourceType.TOPIC)
+                .filter(acl -> principal.equals(acl.principal()) || principal.equals(Acl.ANY_USER) || acl.principal().equals(Acl.ANY_USER))
+                .anyMatch(acl -> matchesPromotedTopic(image, link, acl));
+    }
+
+    private static boolean matchesPromotedTopic(MetadataImage image, String link, Acl acl) {
+        return image.links().topicsOf(link).stream()
+                .filter(topic -> topic.state() == LinkState.PROMOTED)
+                .flatMap(topic -> image.topic(topic.id()).stream())
+                .anyMatch(topic -> acl.prefixed() ? topic.name().startsWith(acl.name()) : acl.name().equals(Acl.ANY) || acl.name().equals(topic.name()));
     }
 
     /** The edits that restrict come first, so that a partial result never allows too much. */

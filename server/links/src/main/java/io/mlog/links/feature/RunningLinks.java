@@ -85,7 +85,8 @@ final class RunningLinks implements Feature, LinkService {
         requests.on(DescribeLinks.Request.class, this::describe);
         List<LinkTask> tasks = new ArrayList<>();
 
-        TopicSync topics = new TopicSync(context, services.broker(), sources);
+        AccessSync access = new AccessSync(context, sources);
+        TopicSync topics = new TopicSync(context, services.broker(), sources, access);
         LinkDefinitions definitions = new LinkDefinitions(context, sources, topics);
         requests.on(CreateLink.Request.class, definitions::create);
         requests.on(AlterLink.Request.class, definitions::alter);
@@ -94,7 +95,6 @@ final class RunningLinks implements Feature, LinkService {
         tasks.add(new KeyRotation(context, sources));
         tasks.add(topics);
         groups = new GroupSync(context, services, sources, progress);
-        AccessSync access = new AccessSync(context, sources);
         tasks.addAll(List.of(groups, access));
         requests.on(
                 VerifyLink.Request.class,

@@ -177,6 +177,9 @@ public record LinkDefinitions(FeatureContext context, Sources sources, TopicSync
                             link,
                             properties.map(it -> next.withSecrets(encrypt(it))).orElse(next)));
             LinkSteps.commit(context.log(), steps);
+            if (!next.paused() && !(request.topics().isEmpty() && request.exclude().isEmpty())) {
+                topics.addSelected(context.log().image().links().existing(link.name()));
+            }
         }
         return new AlterLink.Response(Listing.sentences(changes));
     }

@@ -1,5 +1,6 @@
 package io.mlog.links.setup;
 
+import io.mlog.links.sync.AccessSync;
 import io.mlog.config.RemoteSettings;
 import io.mlog.config.SchemaSettings;
 import io.mlog.config.SettingValues;
@@ -43,6 +44,9 @@ import java.util.stream.Stream;
  * Adds the source's new topics and partitions to a link, and copies their configs. It never copies
  * a deletion. A topic that cannot be copied becomes a finding, and does not delay the others.
  *
+ * <p>Once all topics are promoted, only an operator adds further ones. A stray client of the source
+ * could otherwise create a read-only topic here, and restart the copying of ACLs and quotas.
+ *
  * <p>Runs on the controller. Thread-safe, because every step can be repeated.
  */
 public final class TopicSync implements LinkTask {
@@ -54,14 +58,16 @@ public final class TopicSync implements LinkTask {
     private final FeatureContext context;
     private final BrokerService broker;
     private final Sources sources;
+    private final AccessSync access;
 
     /** By link and topic, from the last complete run. */
     private final Map<String, Map<String, String>> problems = new ConcurrentHashMap<>();
 
-    public TopicSync(FeatureContext context, BrokerService broker, Sources sources) {
+    public TopicSync(FeatureContext context, BrokerService broker, Sources sources, AccessSync access) {
         this.context = context;
         this.broker = broker;
         this.sources = sources;
+        this.access = access;
     }
 
     @Override
@@ -69,12 +75,18 @@ public final class TopicSync implements LinkTask {
         MetadataImage image = context.log().image();
         problems.keySet().retainAll(image.links().byName().keySet());
         List<LinkedTopic> linked = image.links().topicsOf(link.name());
-        if (linked.stream().anyMatch(LinkedTopic::failedOver)
-                && linked.stream().noneMatch(it -> it.state() == LinkState.FOLLOWING)) {
+        boolean follows = linked.stream().anyMatch(it -> it.state() == LinkState.FOLLOWING);
+        if (!follows && linked.stream().anyMatch(LinkedTopic::failedOver)) {
             problems.remove(link.name());
         } else {
-            problems.put(link.name(), new Run(link, image).sync());
+            boolean promoted = linked.stream().anyMatch(it -> it.state() == LinkState.PROMOTED);
+            problems.put(link.name(), new Run(link, image, follows || !promoted).sync());
         }
+    }
+
+    /** Adds the topics that an operator has just selected. */
+    void addSelected(Link link) {
+        problems.put(link.name(), new Run(link, context.log().image(), true).sync());
     }
 
     /** Why topics that the link selects are not synchronized, by topic. */
@@ -129,14 +141,16 @@ public final class TopicSync implements LinkTask {
     private final class Run {
         private final Link link;
         private final MetadataImage image;
+        private final boolean addsTopics;
         private final Map<String, String> found = new TreeMap<>();
         private final List<Change> changes = new ArrayList<>();
         private boolean sourceIsMlog;
         private int rejections;
 
-        Run(Link link, MetadataImage image) {
+        Run(Link link, MetadataImage image, boolean addsTopics) {
             this.link = link;
             this.image = image;
+            this.addsTopics = addsTopics;
         }
 
         Map<String, String> sync() {
@@ -166,12 +180,27 @@ public final class TopicSync implements LinkTask {
                             List.of(new LinkStep.Alter(link, link.withMlogSource())));
                 }
             }
+            if (changes.stream().anyMatch(change -> image.topic(change.topic.id()).isEmpty())) {
+                copyAccess();
+            }
             for (int i = 0;
                     i < changes.size() && rejections < MAX_REJECTIONS;
                     i += TOPICS_PER_COMMAND) {
                 commit(changes.subList(i, Math.min(changes.size(), i + TOPICS_PER_COMMAND)));
             }
             return Collections.unmodifiableMap(found);
+        }
+
+        /** A topic must not be readable before the ACLs that deny access to it have arrived. */
+        private void copyAccess() {
+            try {
+                access.copy(link);
+            } catch (MlogException e) {
+                // A lasting failure becomes a finding in the next round.
+                if (e.code().retriable()) {
+                    throw e;
+                }
+            }
         }
 
         private List<SourceTopic> following(Map<String, SourceTopic> topics) {
@@ -200,11 +229,20 @@ public final class TopicSync implements LinkTask {
             for (SourceTopic topic : topics.values()) {
                 if (!topic.isKnownTo(link.name(), image) && filter.test(topic.name())) {
                     conflict(context, link.name(), topic)
+                            .or(() -> afterCutover(topic))
                             .ifPresentOrElse(
                                     why -> found.put(topic.name(), why), () -> added.add(topic));
                 }
             }
             return added;
+        }
+
+        private Optional<String> afterCutover(SourceTopic topic) {
+            return addsTopics
+                    ? Optional.empty()
+                    : Optional.of(
+                            "topic '%1$s' has appeared on the source since the cutover: move its clients to this cluster, or copy it with 'mlog link alter %2$s --topics %1$s'"
+                                    .formatted(topic.name(), link.name()));
         }
 
         private void plan(SourceTopic topic, SourceConfigs configs) {

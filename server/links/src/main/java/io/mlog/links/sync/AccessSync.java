@@ -45,12 +45,17 @@ public final class AccessSync implements LinkTask {
 
     @Override
     public void run(Link link) {
+        if (link.paused() || !AccessCopy.continues(context.log().image(), link.name())) {
+            omissions.remove(link.name());
+        } else {
+            copy(link);
+        }
+    }
+
+    /** Copies once, even if no topic follows the source. Blocks. */
+    public void copy(Link link) {
         String name = link.name();
         MetadataImage before = context.log().image();
-        if (link.paused() || !AccessCopy.continues(before, name)) {
-            omissions.remove(name);
-            return;
-        }
         Source source = sources.of(link);
         source.checkClusterId();
         SourceAccess access = new SourceAccess(source);

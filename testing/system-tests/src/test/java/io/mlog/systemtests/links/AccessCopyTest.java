@@ -51,7 +51,7 @@ class AccessCopyTest {
                                     reader("both", "late"),
                                     reader("leaver", "late"),
                                     reader("stayer", "early"),
-                                    TEAM))
+                                    member("stayer", "moved-group"), member("leaver", "retired-group"), TEAM))
                     .all()
                     .get();
             setQuota(source, "user", "both", "producer_byte_rate", 222.0);
@@ -60,8 +60,9 @@ class AccessCopyTest {
             setQuota(source, "user", "stayer", "controller_mutation_rate", 5.0);
 
             target.mlog("link", "create", "old", "--from", source.address(), "--yes").ok();
+            // The topics exist now, so their ACLs must not arrive later.
+            assertThat(target.mlog("acl", "list").ok().out()).contains("leaver", "retired-group");
             awaitQuotas(target, 111.0, 333.0, 4e9);
-            target.awaitOutput("leaver", "acl", "list");
             target.awaitOutput("controller_mutation_rate", "why", "cluster");
 
             target.mlog("link", "cutover", "old", "--topics", "early", "--yes").ok();
@@ -73,7 +74,7 @@ class AccessCopyTest {
                                             reader("both", "late"),
                                             reader("leaver", "late"),
                                             reader("stayer", "early"),
-                                            TEAM)
+                                            member("stayer", "moved-group"), member("leaver", "retired-group"), TEAM)
                                     .map(AclBinding::toFilter)
                                     .toList())
                     .all()
@@ -85,6 +86,8 @@ class AccessCopyTest {
             target.mlog("link", "cutover", "old", "--yes").ok();
 
             setQuota(source, "user", "newcomer", "producer_byte_rate", 666.0);
+            source.createTopic("stray", 1);
+            target.awaitOutput("mlog link alter old --topics stray", "why", "cluster");
             // Groups are still copied, so the second of them proves a complete round.
             for (String group : List.of("one", "two")) {
                 source.commit(group, "late", 0, 0);
@@ -92,10 +95,14 @@ class AccessCopyTest {
             }
             assertThat(quotas(target)).containsExactly(111.0, 5e9);
             assertThat(target.mlog("acl", "list").ok().out())
-                    .contains("both", "stayer", "team")
+                    .contains("both", "stayer", "team", "moved-group")
                     .doesNotContainIgnoringCase("leaver", "deny");
             assertThat(broker.process().err().text())
                     .contains("User:leaver from * to READ TOPIC late for link old");
+
+            assertThat(target.admin().listTopics().names().get()).doesNotContain("stray");
+            target.mlog("link", "alter", "old", "--topics", "stray").ok();
+            target.awaitCopy(source, "stray");
         }
     }
 
@@ -104,6 +111,10 @@ class AccessCopyTest {
                 new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
                 new AccessControlEntry(
                         "User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
+    }
+
+    private static AclBinding member(String user, String group) {
+        return new AclBinding(new ResourcePattern(ResourceType.GROUP, group, PatternType.LITERAL), reader(user, group).entry());
     }
 
     private static void setQuota(
