@@ -51,6 +51,32 @@ class UpgradedTargetTest {
         }
     }
 
+    @Test
+    void aRunningProducerWithTheIdOfACopiedOneLosesNoRecord(@TempDir Path directory) throws Exception {
+        try (ApacheKafka kafka = ApacheKafka.in(directory.resolve("kafka")).start();
+                BrokerProcess broker = BrokerProcess.in(directory.resolve("mlog"));
+                Site source = Site.at(kafka.address());
+                Site target = Site.at(broker.address())) {
+            broker.program(EarlierBuild.of("3c7437a1").bin("server")).start();
+            target.createTopic("local", 1);
+            source.createTopic(name, 1);
+            source.produce(name, 0, 1);
+            try (var running = KafkaClients.producer(target.address(), Map.of())) {
+                Site.produce(running, "local", 0, 1);
+                assertThat(new RawLog(target, "local").batches().getFirst().producerId())
+                        .isEqualTo(new RawLog(source, name).batches().getFirst().producerId());
+                assertThat(broker.stop()).isZero();
+                broker.ownProgram();
+                broker.start();
+                target.awaitOutput("is created", "link", "create", name, "--from", source.address());
+                target.mlog("link", "cutover", name, "--yes").ok();
+
+                Site.produce(running, name, 1, 2);
+            }
+            assertThat(target.read(name, IsolationLevel.READ_UNCOMMITTED)).extracting(Site.Row::key).containsExactly("0", "1");
+        }
+    }
+
     /** Returns the producer ID. */
     private long commitFive(Site site, String topic) throws Exception {
         try (var producer =

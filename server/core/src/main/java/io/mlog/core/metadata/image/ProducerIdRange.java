@@ -18,6 +18,11 @@ public final class ProducerIdRange {
 
     private ProducerIdRange() {}
 
+    /** Whether another cluster may have assigned the same ID. */
+    public static boolean isShared(long producerId) {
+        return producerId < SHARED_END;
+    }
+
     /**
      * Whether the cluster has assigned shared IDs and has not left that range. Producers that are
      * running must then restart before they write to a linked topic.
