@@ -20,12 +20,14 @@ final class FailoverGapTest extends LinkedReplicas {
     private static final long COPIED_END = 3;
     private static final long END = COPIED_END + 2 + RemoteLog.GAP_OFFSETS;
 
+    private final Transactor first = new Transactor(1, TransactionVersion.V1);
+    private final Transactor other = new Transactor(2, TransactionVersion.V2);
     private final LinkView promoting;
 
     FailoverGapTest() {
         elect(leader, FOLLOWING);
-        new Transactor(1, TransactionVersion.V1).write(source, "open");
-        new Transactor(2, TransactionVersion.V2).write(source, "open too");
+        first.write(source, "open");
+        other.write(source, "open too");
         source.produce(Acks.LEADER, PartitionFixture.batch(7, 0, 0, "plain"));
         copy();
         promoting = new LinkView.Promoting("old", epoch + 1);
@@ -73,9 +75,10 @@ final class FailoverGapTest extends LinkedReplicas {
 
     @Test
     void theGapOfAnEarlierFailoverDoesNotCount() {
-        leader.partition
-                .linked()
-                .appendGap(position(leader), COPIED_END + RemoteLog.GAP_OFFSETS, 6);
+        first.abort(source);
+        other.abort(source);
+        copy();
+        assertThat(leader.partition.linked().appendGap(position(leader), END, 6)).isTrue();
         elect(leader, promoting);
 
         assertThat(leader.logEnd()).isEqualTo(END + RemoteLog.GAP_OFFSETS);
