@@ -66,7 +66,7 @@ public final class Links {
     public VerifyLink.Response verify(
             String name, List<String> topics, Consumer<VerifyLink.Response> progress) {
         VerifyLink.Response total =
-                new VerifyLink.Response(0, 0, 0, 0, List.of(), List.of(), Optional.empty());
+                new VerifyLink.Response(0, 0, 0, 0, 0, List.of(), List.of(), Optional.empty());
         do {
             VerifyLink.Response step = call(new VerifyLink.Request(name, topics, total.cursor()));
             total =
@@ -74,6 +74,7 @@ public final class Links {
                             total.partitions() + step.partitions(),
                             total.records() + step.records(),
                             total.compacted() + step.compacted(),
+                            total.undecided() + step.undecided(),
                             total.groups() + step.groups(),
                             Stream.concat(total.differences().stream(), step.differences().stream())
                                     .toList(),

@@ -96,9 +96,8 @@ final class RunningLinks implements Feature, LinkService {
         tasks.add(topics);
         groups = new GroupSync(context, services, sources, progress);
         tasks.addAll(List.of(groups, access));
-        requests.on(
-                VerifyLink.Request.class,
-                new Verification(context, services.broker(), sources, groups)::verify);
+        Verification verification = new Verification(context, services.broker(), sources, groups);
+        requests.on(VerifyLink.Request.class, verification::verify);
 
         SourceFence fence =
                 new SourceFence(context, sources, new MlogFence(context.log(), sources));
@@ -138,6 +137,7 @@ final class RunningLinks implements Feature, LinkService {
                         SYNC_MS,
                         () -> {
                             groups.prune();
+                            verification.prune();
                             rounds.start();
                             cleanup.execute(sources::closeDeleted);
                         });

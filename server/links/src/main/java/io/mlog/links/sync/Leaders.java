@@ -99,20 +99,25 @@ public interface Leaders {
     }
 
     default long logStartOffset(TopicPartition partition) {
-        return offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        return offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
     }
 
     default long highWatermark(TopicPartition partition) {
-        return offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+        return offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
     }
 
-    private long offset(TopicPartition partition, long timestamp) {
+    default long lastStableOffset(TopicPartition partition) {
+        return offset(
+                partition, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED);
+    }
+
+    private long offset(TopicPartition partition, long timestamp, IsolationLevel isolation) {
         var wanted =
                 new ListOffsetsPartition()
                         .setPartitionIndex(partition.partition())
                         .setTimestamp(timestamp);
         var request =
-                ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
+                ListOffsetsRequest.Builder.forConsumer(true, isolation)
                         .setTargetTimes(
                                 List.of(
                                         new ListOffsetsTopic()

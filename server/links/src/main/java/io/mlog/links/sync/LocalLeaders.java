@@ -133,6 +133,13 @@ public record LocalLeaders(FeatureContext context) implements Leaders {
                 : Leaders.super.highWatermark(partition);
     }
 
+    @Override
+    public long lastStableOffset(TopicPartition partition) {
+        return leads(partition)
+                ? find(partition, new OffsetWanted.Stable(new OffsetWanted.Latest()))
+                : Leaders.super.lastStableOffset(partition);
+    }
+
     private long find(TopicPartition partition, OffsetWanted wanted) {
         return CommittedReader.await(context.records().findOffset(partition, wanted), TIMEOUT_MS)
                 .offset();

@@ -4,11 +4,23 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 
 /**
- * Where a verification continues. The client holds it between steps, so the controller keeps no
- * state and may change. During a step, that step's thread owns it.
+ * Where a verification continues. The client holds it between steps, so the controller may
+ * change. During a step, that step's thread owns it.
  */
 final class Cursor {
     static final long UNKNOWN = -1;
+
+    /** The passes over a partition. All but the first serve its {@link UnmatchedRecords}. */
+    enum Pass {
+        COMPARE,
+        /** A record after the compared ones may have replaced an unmatched record. */
+        SOURCE_TAIL,
+        LOCAL_TAIL,
+        /** Compaction may have removed an unmatched record, and its tombstone, since it was read. */
+        SOURCE_AGAIN,
+        LOCAL_AGAIN,
+        DONE
+    }
 
     /** Whether the topics are done. */
     boolean inGroups;
@@ -17,7 +29,14 @@ final class Cursor {
     String name = "";
 
     int partition;
+    Pass pass = Pass.COMPARE;
     long offset;
+
+    /** The records below this offset were counted, even if the partition is compared again. */
+    long counted;
+
+    /** Identifies the unmatched records that the controller keeps for the next step, or is 0. */
+    long ticket;
 
     /** The source's end when the partition's comparison began. Later records are not compared. */
     long end = UNKNOWN;
@@ -32,7 +51,7 @@ final class Cursor {
     boolean patient = true;
 
     static Cursor parse(String text) {
-        String[] fields = text.split(" ", 7);
+        String[] fields = text.split(" ", 10);
         try {
             Cursor cursor = new Cursor();
             cursor.inGroups = Boolean.parseBoolean(fields[0]);
@@ -41,9 +60,12 @@ final class Cursor {
             cursor.end = Long.parseLong(fields[3]);
             cursor.waitedMs = Long.parseLong(fields[4]);
             cursor.patient = Boolean.parseBoolean(fields[5]);
-            cursor.name = fields[6];
+            cursor.pass = Pass.valueOf(fields[6]);
+            cursor.counted = Long.parseLong(fields[7]);
+            cursor.ticket = Long.parseLong(fields[8]);
+            cursor.name = fields[9];
             return cursor;
-        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
                     "the cursor '%.100s' is invalid: send the cursor of the last response, or none"
@@ -54,14 +76,20 @@ final class Cursor {
     void moveTo(String nextName, int nextPartition) {
         name = nextName;
         partition = nextPartition;
-        offset = 0;
+        begin(Pass.COMPARE, 0);
+        counted = 0;
         end = UNKNOWN;
         waitedMs = 0;
     }
 
+    void begin(Pass next, long from) {
+        pass = next;
+        offset = from;
+    }
+
     @Override
     public String toString() {
-        return "%s %s %s %s %s %s %s"
-                .formatted(inGroups, partition, offset, end, waitedMs, patient, name);
+        return "%s %s %s %s %s %s %s %s %s %s"
+                .formatted(inGroups, partition, offset, end, waitedMs, patient, pass, counted, ticket, name);
     }
 }

@@ -12,7 +12,20 @@ import io.mlog.records.RecordsCheck;
 import io.mlog.records.Room;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,27 +38,75 @@ final class Page {
     /** A batch with more records is decompressed several times, to bound the memory. */
     private static final int RECORDS_AT_ONCE = 16_384;
 
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final ByteBuffer bytes;
     private final Room room;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private final boolean stable;
+    private final BitSet abortedPositions = new BitSet();
     private int at;
     private long unread;
+    private long emptyEnd = -1;
 
-    /** Compaction removes a {@code lasting} record only after a later one with the same key. */
-    record Entry(long offset, long checksum, boolean marker, boolean lasting) {}
-
-    /**
-     * @param room is released after each batch
-     */
-    Page(ByteBuffer bytes, long from, Room room) {
-        this.bytes = bytes;
-        this.unread = from;
-        this.room = room;
+    /** A record outside of a transaction counts as committed. */
+    enum Outcome {
+        COMMITTED,
+        ABORTED,
+        UNKNOWN
     }
 
-    /** The offset after the last complete batch; -1 without one. */
+    /** A marker is not {@code keyed}. */
+    record Entry(
+            long offset,
+            long checksum,
+            boolean marker,
+            boolean keyed,
+            long keyHash,
+            boolean tombstone,
+            Outcome outcome) {}
+
+    /**
+     * @param isolation of the fetch; only READ_COMMITTED reveals the outcome of transactions
+     * @param room is released after each batch
+     */
+    Page(PartitionData fetched, IsolationLevel isolation, long from, Room room) {
+        this.bytes = ((MemoryRecords) FetchResponse.recordsOrFail(fetched)).buffer().slice();
+        this.stable = isolation == IsolationLevel.READ_COMMITTED;
+        this.unread = from;
+        this.room = room;
+        findAborted(Objects.requireNonNullElse(fetched.abortedTransactions(), List.of()));
+    }
+
+    private void findAborted(List<AbortedTransaction> aborted) {
+        Queue<AbortedTransaction> ahead =
+                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+        ahead.addAll(aborted);
+        Set<Long> aborting = new HashSet<>();
+        for (int each = 0;
+                !aborted.isEmpty() && Leaders.hasBatch(bytes, each);
+                each += BatchHeader.sizeBytes(bytes, each)) {
+            if (LegacyBatches.isLegacy(bytes, each)) {
+                continue;
+            }
+            while (!ahead.isEmpty() && ahead.element().firstOffset() <= lastOffset(each)) {
+                aborting.add(ahead.remove().producerId());
+            }
+            if (BatchHeader.control(bytes, each)) {
+                aborting.remove(BatchHeader.producerId(bytes, each));
+            } else if (aborting.contains(BatchHeader.producerId(bytes, each))) {
+                abortedPositions.set(each);
+            }
+        }
+    }
+
+    void endIfEmptyAt(long offset) {
+        emptyEnd = offset;
+    }
+
+    /** The offset after the last complete batch; -1 if the page covers no offsets. */
     long endOffset() {
-        long end = -1;
+        long end = bytes.hasRemaining() ? -1 : emptyEnd;
         for (int each = 0;
                 Leaders.hasBatch(bytes, each);
                 each += BatchHeader.sizeBytes(bytes, each)) {
@@ -107,13 +168,34 @@ final class Page {
                                 record.offset(),
                                 checksum(batch, record),
                                 BatchHeader.control(batch, 0),
-                                record.key() != null
-                                        && record.value() != null
-                                        && !BatchHeader.transactional(batch, 0)));
+                                record.key() != null && !BatchHeader.control(batch, 0),
+                                hash(record.key()),
+                                record.value() == null,
+                                outcome(batch)));
                 unread = record.offset() + 1;
             }
             return !records.hasNext();
         }
+    }
+
+    private Outcome outcome(ByteBuffer batch) {
+        if (!BatchHeader.transactional(batch, 0)) {
+            return Outcome.COMMITTED;
+        }
+        if (!stable) {
+            return Outcome.UNKNOWN;
+        }
+        return abortedPositions.get(at) ? Outcome.ABORTED : Outcome.COMMITTED;
+    }
+
+    /** A checksum of 32 bits would be equal for many keys of a large partition. */
+    private static long hash(@Nullable ByteBuffer key) {
+        long hash = GOLDEN_RATIO;
+        for (int i = 0; key != null && i < key.remaining(); i++) {
+            hash = (hash + key.get(key.position() + i)) * GOLDEN_RATIO;
+            hash ^= hash >>> 29;
+        }
+        return hash;
     }
 
     private static long checksum(ByteBuffer batch, LogRecord record) {

@@ -1,15 +1,20 @@
 package io.mlog.links.verify;
 
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+
 import io.mlog.links.sync.Leaders;
+import io.mlog.links.verify.Cursor.Pass;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.Room;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.WorkMemory;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
 /**
  * Compares one partition with the source, one fetch at a time. Blocks.
@@ -23,17 +28,39 @@ record PartitionComparison(
         Leaders local,
         MemoryBudget memory,
         boolean compacts,
+        UnmatchedRecords unmatched,
         OptionalLong cutoverOffset,
-        boolean sourceIsRetired) {
+        boolean sourceIsRetired,
+        boolean sourceIsKafka) {
     private static final long MEMORY_WAIT_MS = 2_000;
     private static final PageComparison NOTHING = new PageComparison(0, 0, Optional.empty());
 
     /**
-     * Compares the next records, and advances the cursor's offset towards its end.
+     * Compares the next records, and advances the cursor towards {@link Pass#DONE}.
      *
      * @throws MlogException if a cluster cannot be read
      */
     PageComparison next(Cursor cursor) throws BehindException {
+        try (WorkMemory pages = new WorkMemory(memory, MEMORY_WAIT_MS);
+                WorkMemory work = new WorkMemory(memory, MEMORY_WAIT_MS)) {
+            PageComparison result =
+                    switch (cursor.pass) {
+                        case COMPARE -> compare(cursor, pages, work);
+                        case SOURCE_TAIL, LOCAL_TAIL -> readTail(cursor, pages, work);
+                        case SOURCE_AGAIN, LOCAL_AGAIN -> readAgain(cursor, pages, work);
+                        case DONE -> NOTHING;
+                    };
+            if (cursor.pass == Pass.COMPARE && cursor.offset >= cursor.end) {
+                cursor.begin(Pass.SOURCE_TAIL, tailOffset(cursor));
+            }
+            if (cursor.pass != Pass.COMPARE && unmatched.isEmpty()) {
+                cursor.pass = Pass.DONE;
+            }
+            return result;
+        }
+    }
+
+    private PageComparison compare(Cursor cursor, Room pages, Room work) throws BehindException {
         // Each local offset is read first, because it can only trail the source's.
         long localEnd = cutoverOffset.orElseGet(() -> local.highWatermark(partition));
         if (cursor.end == Cursor.UNKNOWN) {
@@ -60,35 +87,78 @@ record PartitionComparison(
                     "the source ends at offset %d, but this cluster has copied only up to %d"
                             .formatted(cursor.end, localEnd));
         }
-        return cursor.offset >= cursor.end ? NOTHING : compare(cursor, localStart, localEnd);
+        long from = cursor.offset;
+        if (from >= cursor.end) {
+            return NOTHING;
+        }
+        boolean counted = from < cursor.counted;
+        Page there = fetch(source, from, pages, work);
+        long to = Math.min(counted ? cursor.counted : cursor.end, there.endOffset());
+        PageComparison result;
+        if (from >= localEnd) {
+            result = lateWrite(there);
+        } else {
+            Page here =
+                    from < localStart
+                            ? new Page(new PartitionData(), READ_UNCOMMITTED, from, work)
+                            : fetch(local, from, pages, work);
+            to = Math.min(to, Math.min(localEnd, Math.max(localStart, here.endOffset())));
+            result = PageComparison.of(there, here, to, compacts, unmatched);
+        }
+        cursor.offset = to;
+        cursor.counted = Math.max(cursor.counted, to);
+        return counted ? new PageComparison(0, 0, result.difference()) : result;
     }
 
-    private PageComparison compare(Cursor cursor, long localStart, long localEnd) {
-        try (WorkMemory pages = new WorkMemory(memory, MEMORY_WAIT_MS);
-                WorkMemory work = new WorkMemory(memory, MEMORY_WAIT_MS)) {
-            long from = cursor.offset;
-            Page there = fetch(source, from, pages, work);
-            long to = Math.min(cursor.end, there.endOffset());
-            PageComparison result;
-            if (from >= localEnd) {
-                result = lateWrite(there);
-            } else {
-                Page here =
-                        from < localStart
-                                ? new Page(ByteBuffer.allocate(0), from, work)
-                                : fetch(local, from, pages, work);
-                to = Math.min(to, Math.min(localEnd, Math.max(localStart, here.endOffset())));
-                result =
-                        PageComparison.of(
-                                there,
-                                here,
-                                to,
-                                compacts,
-                                cutoverOffset.isEmpty() ? localEnd - 1 : Cursor.UNKNOWN);
+    private PageComparison readTail(Cursor cursor, Room pages, Room work) {
+        boolean onSource = cursor.pass == Pass.SOURCE_TAIL;
+        Leaders cluster = onSource ? source : local;
+        cursor.offset = Math.max(cursor.offset, cluster.logStartOffset(partition));
+        long end = cluster.lastStableOffset(partition);
+        if (cursor.offset < end) {
+            Page page = fetch(cluster, cursor.offset, pages, work);
+            while (page.nextOffset() != Page.END) {
+                unmatched.replaceBy(page.take());
             }
-            cursor.offset = to;
-            return result;
+            cursor.offset = page.endOffset();
         }
+        if (cursor.offset >= end && onSource) {
+            cursor.begin(Pass.LOCAL_TAIL, tailOffset(cursor));
+        } else if (cursor.offset >= end) {
+            cursor.begin(Pass.SOURCE_AGAIN, 0);
+        }
+        return NOTHING;
+    }
+
+    private long tailOffset(Cursor cursor) {
+        return cutoverOffset.orElse(cursor.end);
+    }
+
+    private PageComparison readAgain(Cursor cursor, Room pages, Room work) {
+        boolean onSource = cursor.pass == Pass.SOURCE_AGAIN;
+        long start =
+                Math.max(
+                        source.logStartOffset(partition),
+                        cutoverOffset.isPresent() ? local.logStartOffset(partition) : 0);
+        OptionalLong first = unmatched.firstOffset(Math.max(cursor.offset, start), onSource);
+        if (first.isEmpty()) {
+            cursor.begin(onSource ? Pass.LOCAL_AGAIN : Pass.DONE, 0);
+            return NOTHING;
+        }
+        Page page = fetch(onSource ? source : local, first.getAsLong(), pages, work);
+        while (page.nextOffset() != Page.END) {
+            Page.Entry record = page.take();
+            if (unmatched.contains(record, onSource) && record.outcome() != Page.Outcome.ABORTED) {
+                return new PageComparison(
+                        0,
+                        0,
+                        Optional.of(
+                                PageComparison.onlyIn(onSource, record.offset())
+                                        + ", and compaction does not explain that"));
+            }
+        }
+        cursor.offset = page.endOffset();
+        return NOTHING;
     }
 
     /** A transaction that the fence has rejected still appends a marker. */
@@ -108,7 +178,19 @@ record PartitionComparison(
     }
 
     private Page fetch(Leaders cluster, long offset, Room pages, Room work) {
-        Page page = new Page(cluster.batches(partition, offset, pages), offset, work);
+        IsolationLevel isolation =
+                compacts && offset < cluster.lastStableOffset(partition)
+                        ? READ_COMMITTED
+                        : READ_UNCOMMITTED;
+        PartitionData fetched = cluster.fetch(partition, offset, isolation, pages);
+        Page page = new Page(fetched, isolation, offset, work);
+        if (compacts && sourceIsKafka && cluster.equals(source)) {
+            // Kafka returns nothing if compaction has removed the last batches of a log.
+            page.endIfEmptyAt(
+                    isolation == READ_COMMITTED
+                            ? fetched.lastStableOffset()
+                            : fetched.highWatermark());
+        }
         if (page.endOffset() <= offset) {
             throw new MlogException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,

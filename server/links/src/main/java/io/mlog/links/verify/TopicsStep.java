@@ -13,6 +13,7 @@ import io.mlog.links.sync.LocalLeaders;
 import io.mlog.links.sync.SourceBrokers;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.BrokerService;
@@ -22,6 +23,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -46,25 +48,29 @@ final class TopicsStep {
     private final Link link;
     private final SourceBrokers source;
     private final Cursor cursor;
+    private final UnmatchedRecords unmatched;
     private final long startNanos = System.nanoTime();
     private final List<String> differences = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private int partitions;
     private long records;
     private long compacted;
+    private long undecided;
 
     TopicsStep(
             FeatureContext context,
             BrokerService broker,
             Link link,
             SourceBrokers source,
-            Cursor cursor) {
+            Cursor cursor,
+            UnmatchedRecords unmatched) {
         this.context = context;
         this.broker = broker;
         this.image = context.log().image();
         this.link = link;
         this.source = source;
         this.cursor = cursor;
+        this.unmatched = unmatched;
     }
 
     /** The topics that the link has, or should have. */
@@ -90,20 +96,25 @@ final class TopicsStep {
         do {
             String topic = topics.ceiling(cursor.name);
             if (topic == null) {
-                cursor.moveTo("", 0);
+                moveTo("", 0);
                 cursor.inGroups = true;
             } else if (!topic.equals(cursor.name)) {
-                cursor.moveTo(topic, 0);
+                moveTo(topic, 0);
             } else if (!advance(topic)) {
                 break; // The next step has new metadata.
             }
         } while (!cursor.inGroups
                 && msSince(startNanos) < STEP_MS
                 && differences.size() + notes.size() < MAX_SENTENCES);
+        cursor.ticket =
+                unmatched.isEmpty() && unmatched.overflow() == 0
+                        ? 0
+                        : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         return new VerifyLink.Response(
                 partitions,
                 records,
                 compacted,
+                undecided,
                 0,
                 differences,
                 notes,
@@ -142,7 +153,7 @@ final class TopicsStep {
                     "Topic %s was compared only up to its cutover, not with the records of its rollback."
                             .formatted(name));
         }
-        cursor.moveTo(name + " ", 0); // A space sorts before every character of a topic name.
+        moveTo(name + " ", 0); // A space sorts before every character of a topic name.
         return true;
     }
 
@@ -163,18 +174,20 @@ final class TopicsStep {
                                     new LocalLeaders(context),
                                     context.memory(),
                                     compacts(topic),
+                                    unmatched,
                                     following
                                             ? OptionalLong.empty()
                                             : OptionalLong.of(
                                                     linked.cutoverOffset(partition.partition())),
-                                    linked.state() == LinkState.PROMOTED)
+                                    linked.state() == LinkState.PROMOTED,
+                                    !link.sourceIsMlog())
                             .next(cursor);
             records += page.records();
             compacted += page.compacted();
             difference = page.difference();
-            if (difference.isEmpty() && cursor.offset < cursor.end) {
+            if (difference.isEmpty() && cursor.pass != Cursor.Pass.DONE) {
                 // A link that is far behind must use up the patience, although it makes progress.
-                cursor.waitedMs = cursor.copied ? 0 : cursor.waitedMs;
+                cursor.waitedMs = cursor.copied || cursor.pass != Cursor.Pass.COMPARE ? 0 : cursor.waitedMs;
                 return true;
             }
         } catch (PartitionComparison.BehindException e) {
@@ -202,9 +215,20 @@ final class TopicsStep {
                         Optional.ofNullable(stop)
                                 .map(_ -> "the link has stopped copying; mlog why shows the cause"))
                 .ifPresent(text -> differences.add("%s: %s.".formatted(partition, text)));
+        if (unmatched.overflow() > 0) {
+            undecided += unmatched.overflow();
+            notes.add(
+                    "%s has too many keys to check whether compaction explains %s that only one cluster has. Repeat the command when both clusters have compacted the partition, or raise MLOG_HEAP."
+                            .formatted(partition, Plural.of(unmatched.overflow(), "record")));
+        }
         partitions++;
-        cursor.moveTo(topic.name(), cursor.partition + 1);
+        moveTo(topic.name(), cursor.partition + 1);
         return true;
+    }
+
+    private void moveTo(String topic, int partition) {
+        unmatched.close();
+        cursor.moveTo(topic, partition);
     }
 
     private boolean compacts(TopicImage topic) {

@@ -11,11 +11,35 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.BrokerService;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
-/** Serves the steps of {@code mlog link verify}: first the records, and then the groups. Blocks. */
-public record Verification(
-        FeatureContext context, BrokerService broker, Sources sources, GroupSync groups) {
+/**
+ * Serves the steps of {@code mlog link verify}: first the records, and then the groups. Any thread;
+ * the thread that removes unmatched records from the map owns them.
+ */
+public final class Verification {
+    private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final FeatureContext context;
+    private final BrokerService broker;
+    private final Sources sources;
+    private final GroupSync groups;
+    private final Map<Long, Kept> betweenSteps = new ConcurrentHashMap<>();
+
+    private record Kept(UnmatchedRecords records, long sinceNanos) {}
+
+    public Verification(
+            FeatureContext context, BrokerService broker, Sources sources, GroupSync groups) {
+        this.context = context;
+        this.broker = broker;
+        this.sources = sources;
+        this.groups = groups;
+    }
+
+    /** Runs one step. Blocks. */
     public VerifyLink.Response verify(VerifyLink.Request request) {
         Link link = context.log().image().links().existing(request.link());
         TopicFilter selected = new TopicFilter(request.topics(), List.of());
@@ -27,20 +51,54 @@ public record Verification(
                     0,
                     0,
                     0,
+                    0,
                     compared.groups(),
                     compared.differences(),
                     compared.notes(),
                     compared.next().map(_ -> cursor.toString()));
         }
-        TopicsStep step =
-                new TopicsStep(context, broker, link, new SourceBrokers(sources.of(link)), cursor);
+        SourceBrokers source = new SourceBrokers(sources.of(link));
+        Kept kept = betweenSteps.remove(cursor.ticket);
+        if (kept == null && cursor.ticket != 0) {
+            // The controller has changed, or the client has repeated a step.
+            cursor.begin(Cursor.Pass.COMPARE, 0);
+        }
+        cursor.ticket = 0;
+        UnmatchedRecords unmatched =
+                kept == null ? new UnmatchedRecords(context.memory()) : kept.records();
+        try {
+            return run(
+                    new TopicsStep(context, broker, link, source, cursor, unmatched),
+                    request,
+                    selected);
+        } finally {
+            if (cursor.ticket == 0) {
+                unmatched.close();
+            } else {
+                betweenSteps.put(cursor.ticket, new Kept(unmatched, System.nanoTime()));
+            }
+        }
+    }
+
+    /** Releases the memory of interrupted commands. Does not block. */
+    public void prune() {
+        betweenSteps.forEach((ticket, kept) -> {
+            if (System.nanoTime() - kept.sinceNanos() > ABANDONED_NANOS
+                    && betweenSteps.remove(ticket, kept)) {
+                kept.records().close();
+            }
+        });
+    }
+
+    private static VerifyLink.Response run(
+            TopicsStep step, VerifyLink.Request request, TopicFilter selected) {
         NavigableSet<String> topics = step.topics(selected);
         if (topics.isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
                     "link %1$s has no topic%2$s: mlog link describe %1$s lists its topics"
                             .formatted(
-                                    link.name(),
+                                    request.link(),
                                     request.topics().isEmpty()
                                             ? ""
                                             : " that matches "

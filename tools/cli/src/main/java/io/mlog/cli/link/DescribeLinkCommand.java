@@ -25,7 +25,7 @@ final class DescribeLinkCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "NAME", description = "Name of the link.")
+    @Parameters(paramLabel = "LINK", description = "Name of the link.")
     private String name = "";
 
     @Override

@@ -34,14 +34,12 @@ final class VerifyLinkCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "NAME", description = "The name of the link.")
+    @Parameters(paramLabel = "LINK", description = "Name of the link.")
     private String name = "";
 
     @Option(
             names = "--topics",
-            paramLabel = "REGEX",
-            split = ",(?![^{]*})",
-            splitSynopsisLabel = ",",
+            paramLabel = "REGEX,...",
             description =
                     "Regular expressions for whole topic names (default: all topics of the link).")
     private List<String> topics = new ArrayList<>();
@@ -53,22 +51,32 @@ final class VerifyLinkCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            VerifyLink.Response total = admin.links().verify(name, topics, this::print);
+            VerifyLink.Response total = admin.links().verify(name, SourceOptions.patterns(topics), this::print);
             int differences = total.differences().size();
             String compacted =
                     total.compacted() == 0
                             ? ""
-                            : "Skipped %s of compacted topics that only one cluster still has.\n"
-                                    .formatted(Plural.of(total.compacted(), "record"));
+                            : "Only one cluster has %s of compacted topics%s.\n"
+                                    .formatted(
+                                            Plural.of(total.compacted(), "record"),
+                                            differences + total.undecided() == 0
+                                                    ? ", which compaction explains"
+                                                    : "");
+            String undecided =
+                    total.undecided() == 0
+                            ? ""
+                            : ", but %s could not be checked"
+                                    .formatted(Plural.of(total.undecided(), "record"));
             output.tell(
-                    "%s%s, and the offsets of %s: %s."
+                    "%s%s, and the offsets of %s: %s%s."
                             .formatted(
                                     compacted,
                                     compared(total),
                                     Plural.of(total.groups(), "group"),
                                     differences == 0
                                             ? "no differences"
-                                            : Plural.of(differences, "difference")),
+                                            : Plural.of(differences, "difference"),
+                                    undecided),
                     "link",
                     name,
                     "partitions",
@@ -77,6 +85,8 @@ final class VerifyLinkCommand implements Callable<Integer> {
                     total.records(),
                     "compacted",
                     total.compacted(),
+                    "undecided",
+                    total.undecided(),
                     "groups",
                     total.groups(),
                     "differences",
