@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.source.Source;
 import io.mlog.links.sync.AccessSync;
+import io.mlog.links.sync.GroupConfigs;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -75,6 +76,7 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
         report.optionally(
                 "the ACLs and quotas",
                 () -> report.warnings().addAll(AccessSync.notCopied(source)));
+        report.warnings().addAll(new GroupConfigs(source, context.log().image()).warnings());
         if (ProducerIdRange.usesSharedIds(context.log().image())) {
             report.warnings()
                     .add(

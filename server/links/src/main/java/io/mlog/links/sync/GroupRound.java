@@ -5,6 +5,7 @@ import io.mlog.core.links.OffsetCopy.Offset;
 import io.mlog.core.links.OffsetCopy.Partition;
 import io.mlog.core.links.OffsetCopy.Seen;
 import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
@@ -16,6 +17,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions;
+import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
  */
 final class GroupRound {
     private static final int GROUPS_AT_ONCE = 16;
+    private static final String SHARE_RESET = "share.auto.offset.reset";
 
     private final FeatureContext context;
     private final Link link;
@@ -168,10 +171,14 @@ final class GroupRound {
     /** Kafka stores a share partition's start offset only with the first acknowledgement. */
     Stream<String> unstartedShareGroups() {
         return source.unstarted().entrySet().stream()
-                .filter(each -> !hasMoved(each.getKey()))
+                .filter(each -> !hasMoved(each.getKey()) && !hasResetPolicy(each.getKey()))
                 .map(each ->
-                        "Share group '%s' has no start offset in %s on the source. In such partitions it skips the existing records here, unless you set its share.auto.offset.reset=earliest before its consumers move."
-                                .formatted(each.getKey(), each.getValue()));
+                        "Share group '%s' has no start offset in %s on the source. In such partitions it skips the existing records here, unless you run this before its consumers move: mlog config --group %s --set %s=earliest"
+                                .formatted(each.getKey(), each.getValue(), ShellWord.of(each.getKey()), SHARE_RESET));
+    }
+
+    private boolean hasResetPolicy(String group) {
+        return context.log().image().configs(ConfigOwner.group(group)).containsKey(SHARE_RESET);
     }
 
     /** One for each group that failed. */

@@ -106,13 +106,16 @@ public final class GroupSync implements LinkTask {
         return finalRound(link, topics, Mode.COPY_SETTLED);
     }
 
-    /** The sentences that {@link #copyFinal} would return. Commits no offset. */
+    /** The sentences that {@link #copyFinal} would return, and the missing group configs. Commits no offset. */
     public List<String> warnings(Link link, Collection<String> topics) {
+        List<String> warnings = new ArrayList<>();
         try {
-            return finalRound(link, topics, Mode.OBSERVE);
+            warnings.addAll(finalRound(link, topics, Mode.OBSERVE));
         } catch (MlogException e) {
-            return List.of("the groups were not checked: " + e.reason());
+            warnings.add("the groups were not checked: " + e.reason());
         }
+        warnings.addAll(new GroupConfigs(sources.of(link), context.log().image()).warnings());
+        return warnings;
     }
 
     private List<String> finalRound(Link link, Collection<String> topics, Mode mode) {
