@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -45,8 +46,8 @@ final class KafkaRollback implements Rollback.Steps {
     private static final int BATCH_BYTES = 256 << 10;
 
     /**
-     * Markers are not idempotent, so a request whose response was lost gets this time to take
-     * effect.
+     * A request whose response was lost gets this time to take effect. That covers two jobs whose
+     * {@link Fillers} have drawn the same stride.
      */
     private static final long SETTLE_MS = 2_000;
 
@@ -340,6 +341,8 @@ final class KafkaRollback implements Rollback.Steps {
                                 new LocalLeaders(topics.context()),
                                 name,
                                 topic.linked().cutoverOffset(name.partition()),
+                                new Fillers(
+                                        1 + ThreadLocalRandom.current().nextInt(Fillers.MAX_STRIDE)),
                                 () -> progressed.accept(name)));
     }
 

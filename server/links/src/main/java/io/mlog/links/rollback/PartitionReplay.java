@@ -10,9 +10,11 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
+import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.Room;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Kafka's log is the only stored position. Every attempt first compares what Kafka has after
  * {@link #position} with the local log, so it continues after a lost response or a controller
  * change, and stops if another writer has taken an offset. The batches are idempotent, and a
- * repeated batch has the same producer ID and sequence. One thread; every step reads one fetch.
+ * repeated batch has the same producer ID and sequence. {@link Fillers} does the same for markers.
+ * One thread; every step reads one fetch.
  */
 final class PartitionReplay {
     private static final int MAX_FILLERS_PER_REQUEST = 500;
@@ -31,6 +34,7 @@ final class PartitionReplay {
     private final Leaders local;
     private final TopicPartition partition;
     private final long cutoverOffset;
+    private final Fillers fillers;
     private final Runnable progressed;
     private long position;
     private long producerId = BatchHeader.NO_PRODUCER_ID;
@@ -40,10 +44,11 @@ final class PartitionReplay {
      * {@code progressed} runs whenever the position has advanced, and may throw to end the step.
      */
     PartitionReplay(
-            Leaders local, TopicPartition partition, long cutoverOffset, Runnable progressed) {
+            Leaders local, TopicPartition partition, long cutoverOffset, Fillers fillers, Runnable progressed) {
         this.local = local;
         this.partition = partition;
         this.cutoverOffset = cutoverOffset;
+        this.fillers = fillers;
         this.progressed = progressed;
         this.position = cutoverOffset;
     }
@@ -79,8 +84,7 @@ final class PartitionReplay {
         }
         if (sourceEnd < position) {
             position = cutoverOffset;
-            producerId = BatchHeader.NO_PRODUCER_ID;
-            sequence = 0;
+            restartProducers();
         }
     }
 
@@ -94,6 +98,7 @@ final class PartitionReplay {
         long sourceStart = source.logStartOffset(partition);
         if (position < sourceStart) {
             require(resumed, position);
+            restartProducers();
             advance(Math.min(sourceStart, end));
             return;
         }
@@ -169,12 +174,8 @@ final class PartitionReplay {
                 long builderBytes = 3 * Math.max(batchBytes, FetchedRecords.sizeBytes(record));
                 room.take(builderBytes);
                 builder.reset(here.codec());
-                // The offset makes the ID differ from that of any earlier rollback of the
-                // partition.
                 builder.producer(
-                        isReplayed(producerId)
-                                ? producerId
-                                : ReplayWriter.FILLER_PRODUCER_ID + 1 + position,
+                        isReplayed(producerId) ? producerId : ReplayWriter.producerIdAt(position),
                         (short) 0,
                         sequence);
                 do {
@@ -208,20 +209,33 @@ final class PartitionReplay {
         }
         while (position < offset) {
             int count = (int) Math.min(MAX_FILLERS_PER_REQUEST, offset - position);
-            writer.fill(position, count);
-            advance(position + count);
+            List<MarkerBatch> markers = fillers.next(position, count);
+            writer.fill(position, markers);
+            fillers.confirm(markers.size());
+            advance(position + markers.size());
         }
     }
 
     private void continueAfter(ByteBuffer batch) {
+        if (BatchHeader.control(batch, 0)) {
+            MarkerBatch.read(batch, 0).ifPresentOrElse(fillers::continueAfter, fillers::restart);
+            return;
+        }
         producerId = BatchHeader.producerId(batch, 0);
         sequence =
                 (BatchHeader.baseSequence(batch, 0) + BatchHeader.lastOffsetDelta(batch, 0) + 1)
                         & Integer.MAX_VALUE;
     }
 
+    /** Changes the producer IDs, because Kafka's log no longer shows what they wrote last. */
+    private void restartProducers() {
+        producerId = BatchHeader.NO_PRODUCER_ID;
+        sequence = 0;
+        fillers.restart();
+    }
+
     private static boolean isReplayed(long producerId) {
-        return producerId > ReplayWriter.FILLER_PRODUCER_ID;
+        return producerId >= ReplayWriter.FIRST_PRODUCER_ID;
     }
 
     private void advance(long offset) {

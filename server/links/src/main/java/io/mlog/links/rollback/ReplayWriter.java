@@ -4,8 +4,8 @@ import io.mlog.links.sync.Leaders;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.MarkerBatch;
 import java.nio.ByteBuffer;
-import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
  */
 record ReplayWriter(Leaders source, TopicPartition partition) {
     /** Neither Kafka nor mlog assigns producer IDs from here on. They are exact as JSON numbers. */
-    static final long FILLER_PRODUCER_ID = 3L << 51;
+    static final long FIRST_PRODUCER_ID = 3L << 51;
 
     private static final int TIMEOUT_MS = 10_000;
 
@@ -35,6 +35,11 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
     private static final short MIN_VERSION = 7;
 
     private static final short MAX_VERSION = 9;
+
+    /** The ID of a producer that begins at this offset, which no earlier rollback has used. */
+    static long producerIdAt(long offset) {
+        return FIRST_PRODUCER_ID + offset;
+    }
 
     void produce(long offset, ByteBuffer batch) {
         ProduceRequestData data =
@@ -68,27 +73,29 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
     /**
      * Uses up offsets with abort markers, which no consumer receives. Kafka rejects a gap batch.
      */
-    void fill(long offset, int count) {
-        var marker =
-                new WritableTxnMarker()
-                        .setProducerId(FILLER_PRODUCER_ID)
-                        .setTransactionResult(false)
-                        .setTopics(
-                                List.of(
-                                        new WritableTxnMarkerTopic()
-                                                .setName(partition.topic())
-                                                .setPartitionIndexes(
-                                                        List.of(partition.partition()))));
-        var request =
-                new WriteTxnMarkersRequest.Builder(
-                        new WriteTxnMarkersRequestData()
-                                .setMarkers(Collections.nCopies(count, marker)));
+    void fill(long offset, List<MarkerBatch> fillers) {
+        var topic =
+                new WritableTxnMarkerTopic()
+                        .setName(partition.topic())
+                        .setPartitionIndexes(List.of(partition.partition()));
+        var data = new WriteTxnMarkersRequestData();
+        for (MarkerBatch filler : fillers) {
+            data.markers()
+                    .add(
+                            new WritableTxnMarker()
+                                    .setProducerId(filler.producerId())
+                                    .setProducerEpoch(filler.epoch())
+                                    .setCoordinatorEpoch(filler.coordinatorEpoch())
+                                    .setTransactionResult(filler.commit())
+                                    .setTopics(List.of(topic)));
+        }
+        var request = new WriteTxnMarkersRequest.Builder(data);
         source.send(partition, request, WriteTxnMarkersResponse.class)
                 .errorCounts()
                 .keySet()
                 .forEach(error -> check(offset, error));
         // The response has no offsets, and only one result for all markers of a producer ID.
-        requireOffset(offset + count, source.highWatermark(partition));
+        requireOffset(offset + fillers.size(), source.highWatermark(partition));
     }
 
     /** The error is retriable, because the next attempt first compares the logs. */
@@ -104,6 +111,14 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
     private void check(long offset, Errors error) {
         if (error == Errors.NONE) {
             return;
+        }
+        if (error == Errors.INVALID_PRODUCER_EPOCH
+                || error == Errors.TRANSACTION_COORDINATOR_FENCED
+                || error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "a delayed request of an earlier attempt has written offset %d of %s on the source (%s)"
+                            .formatted(offset, partition, error));
         }
         String remedy =
                 switch (error) {

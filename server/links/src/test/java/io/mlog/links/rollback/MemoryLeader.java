@@ -12,11 +12,13 @@ import io.mlog.records.RecordHeader;
 import io.mlog.records.RecordReader;
 import io.mlog.records.Room;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -32,13 +34,18 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /**
- * The leader of one partition, which checks sequences as Kafka does and returns three batches for a
+ * The leader of one partition, which checks sequences and epochs as Kafka does and returns three batches for a
  * fetch.
  */
 final class MemoryLeader implements Leaders {
     private final TreeMap<Long, ByteBuffer> byLastOffset = new TreeMap<>();
     private final TreeMap<Long, AbortedTransaction> abortedByMarker = new TreeMap<>();
     final Map<Long, Integer> nextSequences = new HashMap<>();
+    private final Map<Long, MarkerBatch> lastMarkers = new HashMap<>();
+
+    /** The markers of the last request that a fault has kept from being appended. */
+    final Queue<MarkerBatch> delayed = new ArrayDeque<>();
+
     long start;
     long end;
 
@@ -78,6 +85,19 @@ final class MemoryLeader implements Leaders {
         append(new MarkerBatch(producerId, (short) 0, commit, 0).encode(0));
     }
 
+    Errors offer(MarkerBatch marker) {
+        MarkerBatch last = lastMarkers.getOrDefault(marker.producerId(), marker);
+        if (marker.epoch() < last.epoch()) {
+            return Errors.INVALID_PRODUCER_EPOCH;
+        }
+        if (marker.coordinatorEpoch() < last.coordinatorEpoch()) {
+            return Errors.TRANSACTION_COORDINATOR_FENCED;
+        }
+        lastMarkers.put(marker.producerId(), marker);
+        append(marker.encode(0));
+        return Errors.NONE;
+    }
+
     private long append(ByteBuffer batch) {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
         BatchHeader.assign(copy, 0, end, 0);
@@ -111,14 +131,26 @@ final class MemoryLeader implements Leaders {
     @Override
     public <R extends AbstractResponse> R send(
             TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
-        fault.run();
         if (request instanceof WriteTxnMarkersRequest.Builder markers) {
+            delayed.clear();
             for (var marker : markers.data.markers()) {
-                marker(marker.producerId(), marker.transactionResult());
+                delayed.add(
+                        new MarkerBatch(
+                                marker.producerId(),
+                                marker.producerEpoch(),
+                                marker.transactionResult(),
+                                marker.coordinatorEpoch()));
+            }
+            fault.run();
+            Errors last = Errors.NONE;
+            while (!delayed.isEmpty()) {
+                last = offer(delayed.remove());
                 fault.run();
             }
-            return type.cast(new WriteTxnMarkersResponse(Map.of()));
+            var name = new org.apache.kafka.common.TopicPartition(partition.topic(), 0);
+            return type.cast(new WriteTxnMarkersResponse(Map.of(0L, Map.of(name, last))));
         }
+        fault.run();
         var sent =
                 ((ProduceRequest) request.build())
                         .data()

@@ -7,6 +7,7 @@ import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.MarkerBatch;
 import io.mlog.records.Room;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,19 +46,55 @@ class PartitionReplayTest {
     void continuesAfterAFailureAtAnyPoint(boolean onAnotherController) {
         for (int point = 1, points = points(); point <= points; point++) {
             kafka = kafkaAtTheCutover();
-            at(
-                    point,
-                    () -> {
-                        throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "disconnected");
-                    });
-            PartitionReplay first = replay();
-            assertThatThrownBy(() -> attempt(first)).hasMessageContaining("disconnected");
+            PartitionReplay first = disconnectedAt(point);
             attempt(onAnotherController ? replay() : first);
             assertThat(kafka.records()).as("point %d", point).isEqualTo(COMMITTED);
             assertThat(kafka.end).isEqualTo(17);
             assertThat(kafka.nextSequences)
                     .as("one producer, so that Kafka discards a delayed batch")
                     .hasSize(1);
+        }
+    }
+
+    /** With 0, the same job continues. The other strides are below and above the first job's. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 20})
+    void fillersThatArriveAtAnyLaterPointTakeNoOffsetOfARecord(int stride) {
+        for (int lost = 1, points = points(); lost <= points; lost++) {
+            for (int arrival = 1; arrival <= points; arrival++) {
+                kafka = kafkaAtTheCutover();
+                PartitionReplay first = disconnectedAt(lost);
+                List<MarkerBatch> delayed = List.copyOf(kafka.delayed);
+                at(arrival, () -> delayed.forEach(kafka::offer));
+                PartitionReplay next = stride == 0 ? first : replay(stride);
+                try {
+                    attempt(next);
+                } catch (MlogException overtaken) {
+                    assertThat(overtaken.code().retriable()).isTrue();
+                    attempt(next);
+                }
+                assertThat(kafka.records()).as("%d, %d", lost, arrival).isEqualTo(COMMITTED);
+                assertThat(kafka.end).as("%d, %d", lost, arrival).isEqualTo(17);
+            }
+        }
+    }
+
+    @Test
+    void fillsMoreOffsetsThanOneProducerCanNumber() {
+        local.end = 70_000;
+        local.write("far");
+        attempt(replay());
+        assertThat(kafka.records()).endsWith("70000=far");
+    }
+
+    @Test
+    void continuesIfRetentionHasRemovedTheLastWrite() {
+        for (int point = 1, points = points(); point <= points; point++) {
+            kafka = kafkaAtTheCutover();
+            PartitionReplay replay = disconnectedAt(point);
+            kafka.start = kafka.end;
+            attempt(replay);
+            assertThat(kafka.records()).as("point %d", point).isEqualTo(COMMITTED);
         }
     }
 
@@ -76,7 +113,7 @@ class PartitionReplayTest {
 
     @Test
     void aMarkerAtTheOffsetOfARecordIsAConflict() {
-        kafka.marker(ReplayWriter.FILLER_PRODUCER_ID, false);
+        kafka.marker(ReplayWriter.producerIdAt(1), false);
         assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 1 of t-0");
     }
 
@@ -84,7 +121,7 @@ class PartitionReplayTest {
     void theRecordsOfAnotherClustersRollbackAreAConflict() {
         MemoryLeader clone = new MemoryLeader();
         clone.write("old", "a", "other");
-        new PartitionReplay(clone, new TopicPartition("t", 0), 1, () -> {})
+        new PartitionReplay(clone, new TopicPartition("t", 0), 1, new Fillers(1), () -> {})
                 .write(kafka, 3, 1000, Room.UNSHARED);
         assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 2 of t-0");
     }
@@ -137,6 +174,17 @@ class PartitionReplayTest {
         return leader;
     }
 
+    private PartitionReplay disconnectedAt(int point) {
+        at(
+                point,
+                () -> {
+                    throw new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "disconnected");
+                });
+        PartitionReplay replay = replay();
+        assertThatThrownBy(() -> attempt(replay)).hasMessageContaining("disconnected");
+        return replay;
+    }
+
     private int points() {
         AtomicInteger count = new AtomicInteger();
         kafka.fault = count::incrementAndGet;
@@ -156,7 +204,11 @@ class PartitionReplayTest {
     }
 
     private PartitionReplay replay() {
-        return new PartitionReplay(local, new TopicPartition("t", 0), 1, () -> {});
+        return replay(10);
+    }
+
+    private PartitionReplay replay(int stride) {
+        return new PartitionReplay(local, new TopicPartition("t", 0), 1, new Fillers(stride), () -> {});
     }
 
     /** A batch has room for two records. */

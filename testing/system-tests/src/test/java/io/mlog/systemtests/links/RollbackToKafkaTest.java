@@ -22,10 +22,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +104,7 @@ class RollbackToKafkaTest {
 
             rollBack(mlog).ok();
             assertReturned(mlog, old, topic);
+            assertRejectsDelayedFillers(old);
             assertThat(old.committed(topic)).isEqualTo(Map.of(new TopicPartition(topic, 0), 700L));
             assertThat(old.committed(topic + "-new"))
                     .isEqualTo(Map.of(new TopicPartition(topic, 2), 800L));
@@ -110,6 +114,30 @@ class RollbackToKafkaTest {
             old.commit(topic, topic, 0, 900);
             assertThat(rollBack(mlog).ok().out()).contains("nothing to roll back");
             assertThat(old.committed(topic)).containsValue(900L);
+        }
+    }
+
+    /** Sends the last filler again, as an earlier and as a later attempt would. */
+    private void assertRejectsDelayedFillers(Site old) throws Exception {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        var producers = old.admin().describeProducers(List.of(partition));
+        var last =
+                producers.partitionResult(partition).get().activeProducers().stream()
+                        .filter(producer -> producer.coordinatorEpoch().isPresent())
+                        .findAny()
+                        .orElseThrow();
+        for (int attempts : List.of(-1, 1)) {
+            var marker =
+                    new AbortTransactionSpec(
+                            partition,
+                            last.producerId(),
+                            (short) (last.producerEpoch() + attempts),
+                            last.coordinatorEpoch().orElseThrow() - attempts);
+            assertThatThrownBy(() -> old.admin().abortTransaction(marker).all().get())
+                    .hasCauseInstanceOf(
+                            attempts < 0
+                                    ? InvalidProducerEpochException.class
+                                    : TransactionCoordinatorFencedException.class);
         }
     }
 
