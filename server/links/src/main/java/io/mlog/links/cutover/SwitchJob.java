@@ -33,6 +33,7 @@ public final class SwitchJob {
     private static final Logger LOG = LoggerFactory.getLogger(SwitchJob.class);
     private static final Retry PAUSE = new Retry(25, 200);
     private static final int MAX_NOTES = 100;
+    private static final int MAX_SENTENCE_CHARS = 4096;
 
     private final FeatureContext context;
     private final Request request;
@@ -126,7 +127,7 @@ public final class SwitchJob {
 
     /** Says what the job is doing now. */
     public synchronized void status(String sentence) {
-        status = sentence;
+        status = shortened(sentence);
     }
 
     /** Says what the job has done, to the operator and in the log. */
@@ -134,8 +135,15 @@ public final class SwitchJob {
         LOG.info("{} of link {}: {}", request.kind(), request.name(), sentence);
         if (notes.size() <= MAX_NOTES) {
             notes.add(
-                    notes.size() < MAX_NOTES ? sentence : "the controller's log has further notes");
+                    notes.size() < MAX_NOTES ? shortened(sentence) : "the controller's log has further notes");
         }
+    }
+
+    /** A sentence may quote the source, and stays in memory after the job has ended. */
+    private static String shortened(String sentence) {
+        return sentence.length() <= MAX_SENTENCE_CHARS
+                ? sentence
+                : sentence.substring(0, MAX_SENTENCE_CHARS) + "...";
     }
 
     /** The time since an operator last asked for the progress. */
@@ -163,7 +171,7 @@ public final class SwitchJob {
 
     private synchronized void end(Phase phase, String sentence) {
         if (outcome.complete(phase)) {
-            status = sentence;
+            status = shortened(sentence);
         }
     }
 

@@ -2,7 +2,6 @@ package io.mlog.links.rollback;
 
 import static io.mlog.links.cutover.MovingTopic.listed;
 
-import io.mlog.client.AdminClient;
 import io.mlog.core.links.CutoverRules;
 import io.mlog.core.links.Failback;
 import io.mlog.core.metadata.command.LinkStep;
@@ -52,7 +51,7 @@ final class MlogRollback implements Rollback.Steps {
     private final ReturningTopics topics;
     private final SourceFence fence;
     private final SwitchLink.Request request;
-    private final AdminClient source;
+    private final MlogClient source;
 
     /** The local high watermarks that the source must reach in the current round of catching up. */
     private Map<TopicPartition, Partition> goal = Map.of();
@@ -64,7 +63,7 @@ final class MlogRollback implements Rollback.Steps {
         this.topics = topics;
         this.fence = fence;
         this.request = request;
-        this.source = MlogFence.connect(topics.source());
+        this.source = new MlogClient(topics.source());
     }
 
     @Override
@@ -155,8 +154,7 @@ final class MlogRollback implements Rollback.Steps {
         job.retry(() -> {
             ReverseLink.Response reverse = describe();
             if (!reverse.following().isEmpty()) {
-                source.links()
-                        .runSwitch(cutover(reverse, Action.ABORT, List.of()), _ -> job.check());
+                source.runSwitch(cutover(reverse, Action.ABORT, List.of()), _ -> job.check());
                 reverse = describe();
             }
             promoted.addAll(
@@ -260,8 +258,7 @@ final class MlogRollback implements Rollback.Steps {
             return Optional.empty();
         }
         SwitchLink.Response result =
-                source.links()
-                        .runSwitch(
+                source.runSwitch(
                                 cutover(reverse, Action.START, names),
                                 progress -> {
                                     job.check();
@@ -336,9 +333,8 @@ final class MlogRollback implements Rollback.Steps {
             List<ReverseLink.Topic> wanted,
             boolean delete,
             boolean dryRun) {
-        return MlogFence.onSource(() ->
-                source.links()
-                        .reverse(
+        return source.call(links ->
+                links.reverse(
                                 new ReverseLink.Request(
                                         topics.link().sourceClusterId(),
                                         topics.context().log().image().clusterId(),

@@ -247,6 +247,11 @@ public final class Source implements AutoCloseable {
                 .toList();
     }
 
+    /** The budget in which the source's responses count. */
+    public MemoryBudget memory() {
+        return memory;
+    }
+
     public SourceProperties properties() {
         return properties;
     }
