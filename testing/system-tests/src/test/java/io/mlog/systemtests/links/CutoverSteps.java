@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -62,10 +63,21 @@ final class CutoverSteps {
     }
 
     static ConfigEntry sizeLimit(Site site, String topic) throws Exception {
+        return configs(site, topic).get("max.message.bytes");
+    }
+
+    /** The configs that are set on the topic itself, as {@code name=value}. */
+    static List<String> ownConfigs(Site site, String topic) throws Exception {
+        return configs(site, topic).entries().stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .map(entry -> entry.name() + "=" + entry.value())
+                .toList();
+    }
+
+    private static Config configs(Site site, String topic) throws Exception {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         return requireNonNull(
-                        site.admin().describeConfigs(List.of(resource)).all().get().get(resource))
-                .get("max.message.bytes");
+                site.admin().describeConfigs(List.of(resource)).all().get().get(resource));
     }
 
     static void awaitSizeFence(Site source, String topic) {

@@ -3,6 +3,7 @@ package io.mlog.systemtests.links;
 import static io.mlog.systemtests.links.CutoverSteps.assertReadOnly;
 import static io.mlog.systemtests.links.CutoverSteps.awaitSizeFence;
 import static io.mlog.systemtests.links.CutoverSteps.openTransaction;
+import static io.mlog.systemtests.links.CutoverSteps.ownConfigs;
 import static io.mlog.systemtests.links.CutoverSteps.sizeLimit;
 import static io.mlog.systemtests.links.CutoverSteps.startCutover;
 import static io.mlog.systemtests.links.CutoverSteps.write;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.NumberWriter;
@@ -65,6 +67,7 @@ class CutoverTest {
             try (var open = openTransaction(kafka.address(), Map.of(), name)) {
                 FutureTask<Ran> cutover = startCutover(target, name);
                 awaitSizeFence(kafka, name);
+                assertThat(ownConfigs(kafka, name)).containsExactly("max.message.bytes=78");
                 assertReadOnly(target, name);
                 kafka.commit(name, name, 0, 7);
                 open.commitTransaction();
@@ -83,7 +86,16 @@ class CutoverTest {
             assertThatThrownBy(() -> write(kafka.address(), Map.of(), name, 11))
                     .hasCauseInstanceOf(RecordTooLargeException.class);
             write(kafka.address(), Map.of(), name, 10);
-            target.awaitOutput(name + "-0 offsets 12 to 12", "why", "cluster");
+            try (var rejected =
+                    KafkaClients.producer(kafka.address(), Map.of("transactional.id", name))) {
+                rejected.initTransactions();
+                rejected.beginTransaction();
+                var sent = rejected.send(new ProducerRecord<>(name, new byte[100]));
+                assertThatThrownBy(sent::get).hasCauseInstanceOf(RecordTooLargeException.class);
+                rejected.abortTransaction();
+            }
+            // Offset 12 is the small record, and offset 13 is the abort marker.
+            target.awaitOutput(name + "-0 offsets 12 to 13", "why", "cluster");
         }
     }
 

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Folders;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.compress.Compression;
@@ -78,9 +82,7 @@ final class SourceCrashTest {
                                 .buffer()));
         kafka.start();
         write("live", "lost", "lost", "epochs", "epochs", "legacy", "corrupt", "corrupt");
-        byte[] corrupt = Files.readAllBytes(segment("corrupt", 0));
-        corrupt[corrupt.length - 1]++;
-        Files.write(segment("corrupt", 0), corrupt, StandardOpenOption.WRITE);
+        flipLastByte();
         new RawLog(source, "epochs").awaitCompactionOf(29);
         broker.start();
         target.link("late", source, "epochs|tailless|legacy|corrupt");
@@ -107,12 +109,31 @@ final class SourceCrashTest {
     }
 
     @Test
-    void aSourceThatLostItsTailAndGrewAgainStopsThePartition() throws Exception {
+    void aSourceThatLostItsTailAndGrewAgainStopsThePartitionUntilARecopy() throws Exception {
+        String finding = "lost-0, and this cluster may have the only copy of offsets 10 to 19";
+        target.awaitOutput(finding, "why", "cluster");
+        RecordBatch tail = new RawLog(target, "lost").batches().getLast();
+
+        assertThat(target.mlog("link", "resume", "early").ok().out())
+                .contains("restart the stopped partitions of 1 topic");
         target.awaitOutput(
-                "lost-0, and this cluster may have the only copy of offsets 10 to 19",
-                "why",
-                "cluster");
+                "lost-0: move the records from offset 10", "link", "recopy", "early", "--dry-run");
+        assertThat(target.mlog("link", "recopy", "early").err()).contains("add --yes");
         assertThat(target.read("lost", IsolationLevel.READ_UNCOMMITTED)).isEqualTo(beforeTheLoss);
+
+        target.mlog("link", "recopy", "early", "--yes").ok();
+        target.assertCopy(source, "lost");
+        List<RecordBatch> saved = new ArrayList<>();
+        for (Path file : Folders.files(broker.dataDir())) {
+            if (file.toString().matches(".*/lost-0/.*-cut-.*\\.log")) {
+                MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(file)))
+                        .batches()
+                        .forEach(saved::add);
+            }
+        }
+        assertThat(saved).containsExactly(tail);
+        assertThat(target.mlog("link", "recopy", "early", "--yes").ok().out())
+                .contains("no selected partition");
     }
 
     @Test
@@ -140,9 +161,20 @@ final class SourceCrashTest {
     }
 
     @Test
-    void aCorruptBatchStopsThePartitionAfterTheIntactOnes() throws Exception {
+    void aCorruptBatchStopsThePartitionAfterTheIntactOnesUntilItIsResumed() throws Exception {
         target.awaitOutput("link late has stopped copying: corrupt-0", "why", "cluster");
         assertThat(target.ends("corrupt")).containsValue(10L);
+
+        flipLastByte();
+        assertThat(target.mlog("link", "resume", "late").ok().out())
+                .contains("restart the stopped partitions of 1 topic");
+        target.assertCopy(source, "corrupt");
+    }
+
+    private void flipLastByte() throws IOException {
+        byte[] bytes = Files.readAllBytes(segment("corrupt", 0));
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(segment("corrupt", 0), bytes, StandardOpenOption.WRITE);
     }
 
     private void write(String... topics) throws Exception {
