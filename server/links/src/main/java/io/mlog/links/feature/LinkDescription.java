@@ -84,14 +84,14 @@ record LinkDescription(MetadataImage image, Link link, Map<TopicPartition, Parti
                     known = false;
                     continue;
                 }
-                // Without fetches, the last known end of the source would suggest a lag of 0.
+                // An outdated end of the source would hide lag. A paused link reports no errors.
                 known &=
-                        !link.paused()
-                                && topic.copies(index)
+                        topic.copies(index)
                                 && report.error().isEmpty()
                                 && report.sourceEnd() >= 0
                                 && (report.sourceEndAgeMs() <= MAX_AGE_MS
-                                        || report.sourceEnd() > report.highWatermark());
+                                        || (!link.paused()
+                                                && report.sourceEnd() > report.highWatermark()));
                 copied += Math.max(0, report.highWatermark() - report.logStartOffset());
                 lag += Math.max(0, report.sourceEnd() - report.highWatermark());
                 bytesPerSecond += report.bytesPerSecond();

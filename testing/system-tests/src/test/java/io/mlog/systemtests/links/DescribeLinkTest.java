@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class DescribeLinkTest {
     @Test
-    void progressIsShownOnlyWhileItIsKnownAndChangesNeedAlterAndAreAudited(@TempDir Path directory)
+    void progressIsShownEvenDuringAPauseAndChangesNeedAlterAndAreAudited(@TempDir Path directory)
             throws Exception {
         try (Site source = Site.at(ApacheKafka.shared().address());
                 BrokerProcess broker = BrokerProcess.in(directory.resolve("data"))) {
@@ -73,8 +73,11 @@ final class DescribeLinkTest {
                     .containsPattern("following +1 +0 ");
 
             files.mlog("link", "pause", "old").ok();
-            assertThat(awaitDescription(files, "paused"))
-                    .containsPattern("lag +unknown")
+            source.produce(topic, 0, 1_000);
+            assertThat(awaitDescription(files, "75 %"))
+                    .containsPattern("state +paused")
+                    .containsPattern("lag +1000")
+                    .doesNotContain("time left")
                     .contains("A cutover is not possible yet");
             for (String change : List.of("create", "alter", "pause")) {
                 Await.eventually(() ->

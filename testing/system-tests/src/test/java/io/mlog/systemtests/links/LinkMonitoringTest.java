@@ -89,7 +89,7 @@ final class LinkMonitoringTest {
             browser.press("Pause…").see("mlog link pause old").press("Pause link").play("closed");
             browser.see("What prevents a cutover");
             source.produce(topic, 20, 27);
-            browser.see("lag unknown").accessible();
+            browser.see("lag 7 offsets").accessible();
             browser.follow(topic).see("The link is paused.").miss("Produce record…").accessible();
 
             browser.follow("View link").press("Resume…").press("Resume link").see("lag 0 offsets");

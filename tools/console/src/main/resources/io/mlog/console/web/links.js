@@ -14,7 +14,7 @@ const REFRESH = { everyMs: 5000 };
 
 const linkCommand = (verb, name, flags) => mlog(`link ${verb} ${quoted(name)}`, flags);
 const rate = bytesPerSecond => `${bytes(bytesPerSecond)}/s`;
-const whileCopying = cell => row => (['promoting', 'promoted', 'fenced'].includes(row.state) ? '–' : cell(row.progress, row.name));
+const whileCopying = cell => row => (['promoting', 'promoted', 'fenced', 'rolled-back'].includes(row.state) ? '–' : cell(row.progress, row.name));
 
 function copied({ copiedOffsets, lag }, name) {
   if (lag === null) return '–';
@@ -75,6 +75,7 @@ function Link({ name }) {
     <${Answered} answer=${answer}>${link => html`
       <p class="quiet">${summary(link)}</p>
       ${link.awaitsCutover && html`<${Cutover} name=${name} blockers=${link.blockers} />`}
+      ${!link.awaitsCutover && link.blockers.map(problem => html`<p class="finding note">${problem}</p>`)}
       <h2>Topics</h2>
       <${NameFilter} />
       <${PagedTable} label="Topics" of=${link.topics} columns=${TOPIC_COLUMNS} id=${row => row.name} empty=${html`<p>No topic matches.</p>`} />`}
