@@ -5,11 +5,13 @@ import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic.Fence;
 import io.mlog.core.metadata.image.LinkedTopic.FenceMethod;
 import io.mlog.links.source.Source;
+import io.mlog.links.source.SourceProperties;
 import io.mlog.links.source.Sources;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.SwitchLink.Change;
 import io.mlog.services.Retry;
+import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -269,7 +271,12 @@ final class KafkaFence implements Fencing {
         if (!changesSource(fence)) {
             return Optional.empty();
         }
-        String server = "--bootstrap-server " + link.bootstrap().getFirst();
+        String address = link.bootstrap().getFirst().toString();
+        String protocol = link.properties().getOrDefault(SourceProperties.PROTOCOL, "PLAINTEXT");
+        String server =
+                "--bootstrap-server "
+                        + (address.matches("[\\w.:-]+") ? address : ShellWord.of(address))
+                        + (protocol.equals("PLAINTEXT") ? "" : " --command-config FILE");
         return Optional.of(
                 fence.method() == FenceMethod.ACL
                         ? new Change(

@@ -155,6 +155,7 @@ final class KafkaRollback implements Rollback.Steps {
         job.note(
                 "the source has the committed records of %s at the same offsets"
                         .formatted(listed(topics.names())));
+        job.status("copying the group offsets");
         job.retry(() -> groups.copyBack(topics.link(), topics.names()));
         topics.commit(job, topic -> new LinkStep.FinishRollback(topic.id()));
         job.note(

@@ -31,7 +31,15 @@ public final class TopicFilter implements Predicate<String> {
 
     private static BoundedPattern compile(String text) {
         try {
-            return new BoundedPattern(text, MAX_CHARS, MAX_INSTRUCTIONS);
+            BoundedPattern pattern = new BoundedPattern(text, MAX_CHARS, MAX_INSTRUCTIONS);
+            // 'orders*' is valid, but would silently omit orders-eu.
+            if (text.matches("[\\w.*-]+") && text.matches(".*[^.]\\*.*")) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "'%.200s' is a regular expression, in which * repeats only the preceding character: write '%.200s'"
+                                .formatted(text, text.replaceAll("\\.?\\*", ".*")));
+            }
+            return pattern;
         } catch (IllegalArgumentException e) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,

@@ -36,8 +36,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -304,6 +306,15 @@ public final class Source implements AutoCloseable {
                                                     what,
                                                     Objects.requireNonNullElse(e.getCause(), e)
                                                             .getMessage()));
+                    case IllegalSaslStateException _ ->
+                            new MlogException(
+                                    ErrorCode.INVALID_CONFIG,
+                                    what + ": the listener does not expect SASL: check the port, and security.protocol in --source-config");
+                    case UnsupportedVersionException e ->
+                            new MlogException(
+                                    ErrorCode.INVALID_REQUEST,
+                                    "%s: %s: check that the address belongs to a broker of Kafka 2.8 or newer, and not to a controller"
+                                            .formatted(what, e.getMessage()));
                     case AuthenticationException e ->
                             new MlogException(
                                     ErrorCode.INVALID_CONFIG,

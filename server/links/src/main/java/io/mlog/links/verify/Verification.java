@@ -93,16 +93,15 @@ public final class Verification {
     private static VerifyLink.Response run(
             TopicsStep step, VerifyLink.Request request, TopicFilter selected) {
         NavigableSet<String> topics = step.topics(selected);
-        if (topics.isEmpty()) {
-            throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
-                    "link %1$s has no topic%2$s: mlog link describe %1$s lists its topics"
-                            .formatted(
-                                    request.link(),
-                                    request.topics().isEmpty()
-                                            ? ""
-                                            : " that matches "
-                                                    + String.join(" or ", request.topics())));
+        if (request.cursor().isEmpty()) {
+            for (String pattern : request.topics().isEmpty() ? List.of(".*") : request.topics()) {
+                if (topics.stream().noneMatch(new TopicFilter(List.of(pattern), List.of()))) {
+                    throw new MlogException(
+                            ErrorCode.INVALID_REQUEST,
+                            "link %1$s has no topic that matches %2$.200s: mlog link describe %1$s lists its topics"
+                                    .formatted(request.link(), pattern));
+                }
+            }
         }
         return step.run(topics);
     }

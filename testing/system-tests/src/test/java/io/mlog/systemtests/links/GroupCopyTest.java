@@ -4,7 +4,9 @@ import static io.mlog.systemtests.links.Site.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.clients.KafkaPrograms;
 import io.mlog.systemtests.harness.ApacheKafka;
+import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
@@ -20,9 +22,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -205,6 +211,69 @@ class GroupCopyTest {
     }
 
     @Test
+    void groupConfigsAreReportedWithTheirCommandUntilTheyAreSet() throws Exception {
+        link(source);
+        String group = name + " $x\n";
+        var reset = new ConfigEntry("share.auto.offset.reset", "earliest");
+        source.admin()
+                .incrementalAlterConfigs(
+                        Map.of(
+                                new ConfigResource(ConfigResource.Type.GROUP, group),
+                                List.of(new AlterConfigOp(reset, AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        String setting = "share.auto.offset.reset=earliest";
+        String command = "mlog config --group '%s $x\\u000a' --set %s\n".formatted(name, setting);
+
+        target.awaitOutput(command, "link", "create", name, "--from", source.address(), "--topics", name + ".*", "--dry-run");
+        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out()).contains(command);
+        target.mlog("config", "--group", group, "--set", setting).ok();
+        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out())
+                .doesNotContain(name + " $x");
+    }
+
+    @Test
+    void aStreamsGroupContinuesAtItsOffsetsAndReturnsWithARollback(@TempDir Path state)
+            throws Exception {
+        source.createTopic(name + "-counts", 1);
+        link(source);
+        countWords(source, 20, state);
+        verify().ok();
+        target.mlog("link", "cutover", name, "--yes").ok();
+        assertThat(target.committed(name)).containsEntry(first, 10L);
+
+        target.produce(name, 20, 40);
+        countWords(target, 40, state);
+        target.mlog("link", "rollback", name, "--yes").ok();
+        assertThat(source.committed(name)).containsEntry(first, 20L);
+    }
+
+    /** Runs an application with {@code group.protocol=streams}, which must count each word once. */
+    private void countWords(Site site, int words, Path state) throws Exception {
+        String output = name + "-counts";
+        try (Child application =
+                Child.start(
+                        KafkaPrograms.java(
+                                "io.mlog.systemtests.programs.WordCount",
+                                site.address(),
+                                name,
+                                name,
+                                output,
+                                state.toString(),
+                                "1",
+                                "streams",
+                                "exactly_once_v2"))) {
+            Await.until(LIMIT, "the counts", () -> site.read(output, IsolationLevel.READ_COMMITTED).size() >= words);
+            application.stdin().close();
+            assertThat(application.awaitExit(LIMIT)).as(application.output()).isZero();
+        }
+        assertThat(site.read(output, IsolationLevel.READ_COMMITTED))
+                .hasSize(words)
+                .extracting(Site.Row::value)
+                .containsOnly("1");
+    }
+
+    @Test
     void verifyPassesWhileTheSourceIsWrittenAndItsGroupCommits() throws Exception {
         link(source);
         AtomicBoolean done = new AtomicBoolean();
@@ -248,7 +317,9 @@ class GroupCopyTest {
                         name + "-new exists on the source",
                         "and none here",
                         "3 differences");
-        assertThat(verify("--topics", "typo").err()).contains("has no topic that matches typo");
+        assertThat(verify("--topics", name + ",typo").err())
+                .contains("has no topic that matches typo");
+        assertThat(verify("--topics", "sync*").err()).contains("write 'sync.*'");
         target.mlog("link", "resume", name).ok();
         verify().ok();
 

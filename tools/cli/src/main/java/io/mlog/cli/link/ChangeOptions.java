@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,8 +30,7 @@ final class ChangeOptions {
                         ? "nothing was changed"
                         : "link %s is %s".formatted(name, state);
         output.tell(
-                Stream.concat(changes.stream(), Stream.of(result))
-                        .collect(Collectors.joining("\n")),
+                LinkText.lines(Stream.concat(changes.stream(), Stream.of(result)).toList()),
                 "link",
                 name,
                 "changes",
@@ -56,7 +54,7 @@ final class ChangeOptions {
             throws IOException {
         List<String> changes = request.apply(true);
         output.tell(
-                changes.isEmpty() ? nothing : String.join("\n", changes),
+                changes.isEmpty() ? nothing : LinkText.lines(changes),
                 "link",
                 name,
                 "changes",

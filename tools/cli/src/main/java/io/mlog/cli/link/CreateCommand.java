@@ -113,7 +113,7 @@ final class CreateCommand implements Callable<Integer> {
         report.warnings().forEach(it -> lines.add("warning: " + it));
         report.problems().forEach(it -> lines.add("problem: " + it));
         output.tell(
-                String.join("\n", lines),
+                LinkText.lines(lines),
                 "sourceClusterId",
                 report.sourceClusterId(),
                 "summary",

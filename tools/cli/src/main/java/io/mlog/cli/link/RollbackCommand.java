@@ -6,7 +6,6 @@ import io.mlog.protocol.SwitchLink.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,8 +63,8 @@ final class RollbackCommand extends SwitchCommand {
                 : request.withReverse(
                         new ReverseLink.Connection(
                                 reverseFrom,
-                                reverseConfig
-                                        .map(file -> SourceOptions.read(file).linkProperties())
-                                        .orElse(Map.of())));
+                                SourceOptions.properties(
+                                        reverseConfig.map(SourceOptions::read),
+                                        connect.connection())));
     }
 }

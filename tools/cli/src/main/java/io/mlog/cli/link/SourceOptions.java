@@ -115,7 +115,7 @@ final class SourceOptions {
                 && !target.addresses().stream()
                         .allMatch(it -> it.host().matches("localhost|127\\.[\\d.]+|::1"))) {
             target.notices()
-                    .accept("the source's credentials are sent to this cluster without TLS");
+                    .accept("the link's credentials are sent to this cluster without TLS");
         }
         return properties;
     }

@@ -38,7 +38,7 @@ abstract class SwitchCommand implements Callable<Integer> {
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     @Spec CommandSpec spec = CommandSpec.create();
-    @Mixin private BrokerOptions connect = new BrokerOptions();
+    @Mixin BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "LINK", description = "Name of the link.")
@@ -124,7 +124,7 @@ abstract class SwitchCommand implements Callable<Integer> {
         }
         plan.notes().forEach(warning -> lines.add("warning: " + warning));
         output.tell(
-                String.join("\n", lines),
+                LinkText.lines(lines),
                 "topics",
                 plan.topics(),
                 "changes",
@@ -166,7 +166,7 @@ abstract class SwitchCommand implements Callable<Integer> {
     private void follow(Response progress) {
         for (String note : progress.notes()) {
             if (printedNotes.add(note)) {
-                output.tell(note, "note", note);
+                output.tell(Printable.of(note), "note", note);
             }
         }
         if (progress.phase() == Phase.RUNNING

@@ -2,6 +2,7 @@ package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.VerifyLink;
@@ -98,10 +99,10 @@ final class VerifyLinkCommand implements Callable<Integer> {
     private void print(VerifyLink.Response soFar) {
         soFar.notes().stream()
                 .skip(printedNotes)
-                .forEach(each -> output.tell("note: " + each, "note", each));
+                .forEach(each -> output.tell("note: " + Printable.of(each), "note", each));
         soFar.differences().stream()
                 .skip(printedDifferences)
-                .forEach(each -> output.tell("difference: " + each, "difference", each));
+                .forEach(each -> output.tell("difference: " + Printable.of(each), "difference", each));
         printedNotes = soFar.notes().size();
         printedDifferences = soFar.differences().size();
         if (soFar.cursor().isPresent() && System.nanoTime() - progressNanos > PROGRESS_NANOS) {
