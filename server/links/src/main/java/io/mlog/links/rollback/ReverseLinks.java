@@ -117,6 +117,7 @@ public record ReverseLinks(FeatureContext context, LinkDefinitions definitions) 
                             .formatted(connection, reason));
         }
         if (request.dryRun()) {
+            definitions.requireKey(properties);
             return Optional.empty();
         }
         Optional<Link> present = image.links().link(name);

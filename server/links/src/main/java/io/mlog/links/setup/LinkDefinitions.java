@@ -254,10 +254,15 @@ public record LinkDefinitions(FeatureContext context, Sources sources, TopicSync
 
     /** Fails unless every broker will be able to decrypt the result. */
     public Link.Secrets encrypt(SourceProperties properties) {
+        requireKey(properties);
+        return new Link.Secrets(sources.keys().encrypt(properties.secrets()));
+    }
+
+    /** Fails if {@link #encrypt} lacks a key, but creates no key file. */
+    public void requireKey(SourceProperties properties) {
         ReportDraft report = new ReportDraft();
         checkKey(properties, report);
         report.requireNoProblem("the credentials cannot be stored");
-        return new Link.Secrets(sources.keys().encrypt(properties.secrets()));
     }
 
     private void checkKey(SourceProperties properties, ReportDraft report) {

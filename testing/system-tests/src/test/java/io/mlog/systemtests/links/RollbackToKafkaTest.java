@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -204,6 +205,7 @@ class RollbackToKafkaTest {
     /** At full size, both sides have three brokers, and Kafka's leader is killed too. */
     @Test
     @Tag("scaled")
+    @Timeout(900)
     void continuesAfterCrashesDuringTheReplay(@TempDir Path directory) throws Exception {
         int brokers = Scale.of(1, 3) > 1 ? 3 : 1;
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, brokers);

@@ -40,37 +40,42 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Topics move between mlog clusters and back, after a cutover and after a failover. */
 @Tag("scaled")
 class RollbackToMlogTest {
     private static ClusterProcesses primaries;
-    private static BrokerProcess standbyBroker;
+    private static ClusterProcesses standbys;
     private static Site primary;
     private static Site standby;
 
     /** Also the name of the link and of the group. */
     private final String topic = Site.unique("failback");
 
-    /** At full size, the primary has three brokers. */
+    /** At full size, both clusters have three brokers. */
     @BeforeAll
     static void start(@TempDir Path first, @TempDir Path second) throws Exception {
         primaries = ClusterProcesses.in(first, Scale.of(1, 3) > 1 ? 3 : 1);
         StoreDirectory store = StoreDirectory.in(first);
-        brokers().forEach(broker -> broker.flag(store.flags()));
-        standbyBroker =
-                BrokerProcess.in(second.resolve("data")).flag(StoreDirectory.in(second).flags());
+        brokers(primaries).forEach(broker -> broker.flag(store.flags()));
+        standbys = ClusterProcesses.in(second, primaries.size());
+        StoreDirectory standbyStore = StoreDirectory.in(second);
+        brokers(standbys).forEach(broker -> broker.flag(standbyStore.flags()));
+        if (standbys.size() > 1) {
+            setClusterKey(standbys);
+        }
         primaries.start();
-        standbyBroker.start();
+        standbys.start();
         primary = Site.at(primaries.addresses());
-        standby = Site.at(standbyBroker.address());
+        standby = Site.at(standbys.addresses());
     }
 
     @AfterAll
     static void stop() {
         primaries.close();
-        standbyBroker.close();
+        standbys.close();
         primary.close();
         standby.close();
     }
@@ -125,7 +130,9 @@ class RollbackToMlogTest {
                 standby.awaitCopy(primary, name);
             }
             standby.awaitCopy(primary, "_schemas");
-            standbyBroker.stop();
+            for (BrokerProcess broker : brokers(standbys).toList()) {
+                broker.stop();
+            }
             producer.commitTransaction();
         }
         for (String name : all) {
@@ -135,11 +142,11 @@ class RollbackToMlogTest {
         moveToRemoteStore(primary, tiered);
         primary.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
         primary.produce(topic, 105, 106);
-        brokers().forEach(BrokerProcess::kill9);
+        brokers(primaries).forEach(BrokerProcess::kill9);
 
-        standbyBroker.start();
+        standbys.startAgain();
         link("failover").ok();
-        String added = register(standbyBroker, "added", "string");
+        String added = register(standbys.node(1), "added", "string");
         for (String name : all) {
             standby.produce(name, 200, 205);
         }
@@ -189,8 +196,8 @@ class RollbackToMlogTest {
             assertReadOnly(primary, topic);
 
             standby.awaitOutput("waiting for an open transaction", impatient);
-            standbyBroker.kill9();
-            standbyBroker.start();
+            brokers(standbys).forEach(BrokerProcess::kill9);
+            standbys.startAgain();
             assertReadOnly(standby, topic);
             producer.commitTransaction();
         }
@@ -229,6 +236,7 @@ class RollbackToMlogTest {
 
     /** The cluster in the middle requires TLS and SCRAM, as a source and for the reverse link. */
     @Test
+    @Timeout(900)
     void aChainOfThreeClustersHasNoProducerIdCollision(@TempDir Path directory) throws Exception {
         String other = topic + "-other";
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 1);
@@ -289,8 +297,18 @@ class RollbackToMlogTest {
                 middle.produce(other, 0, 5);
                 assertThat(secure.mlog("link", "rollback", topic, "--yes").err())
                         .contains("--reverse-config", "nothing was changed");
-                secure.mlog("link", "rollback", topic, "--yes", "--reverse-config", credentials)
-                        .ok();
+                String[] rollback = {
+                    "link", "rollback", topic, "--yes", "--reverse-config", credentials
+                };
+                if (primaries.size() > 1) {
+                    assertThat(secure.mlog(rollback).err())
+                            .contains("cluster-key", "nothing was changed");
+                    brokers(primaries).forEach(BrokerProcess::kill9);
+                    setClusterKey(primaries);
+                    primaries.startAgain();
+                    Await.until(Site.LIMIT, "the leaders", () -> !primary.ends(other).isEmpty());
+                }
+                secure.mlog(rollback).ok();
                 primary.assertCopy(middle, other);
             }
         }
@@ -300,8 +318,14 @@ class RollbackToMlogTest {
         return standby.mlog("link", command, topic, "--yes");
     }
 
-    private static Stream<BrokerProcess> brokers() {
-        return IntStream.rangeClosed(1, primaries.size()).mapToObj(primaries::node);
+    private static Stream<BrokerProcess> brokers(ClusterProcesses cluster) {
+        return IntStream.rangeClosed(1, cluster.size()).mapToObj(cluster::node);
+    }
+
+    /** Several brokers need it to store the credentials of a link. */
+    private static void setClusterKey(ClusterProcesses cluster) {
+        String key = Site.unique("the-cluster-key-of-this-test");
+        brokers(cluster).forEach(broker -> broker.environment("MLOG_CLUSTER_KEY", key));
     }
 
     /** Writes ten records. */
@@ -326,7 +350,7 @@ class RollbackToMlogTest {
 
     private static List<String> savedKeys(String partition) throws Exception {
         List<String> keys = new ArrayList<>();
-        for (BrokerProcess broker : brokers().toList()) {
+        for (BrokerProcess broker : brokers(primaries).toList()) {
             for (Path file : Folders.files(broker.dataDir())) {
                 if (file.toString().matches(".*/" + partition + "/\\d+-cut-\\d+\\.log")) {
                     for (var batch :

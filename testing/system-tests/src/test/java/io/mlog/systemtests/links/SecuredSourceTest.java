@@ -1,18 +1,27 @@
 package io.mlog.systemtests.links;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.tls.CertifiedKey;
 import io.mlog.protocol.tls.KeyFile;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Logins;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +34,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.IsolationLevel;
@@ -36,8 +46,12 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A link to a Kafka broker with TLS, authentication and ACLs. The steps share that broker. */
 final class SecuredSourceTest {
@@ -109,6 +123,69 @@ final class SecuredSourceTest {
                     "--source-config",
                     file(Map.of("security.protocol", "PLAINTEXT")));
             anotherClusterStopsTheLink(kafka, target);
+        }
+    }
+
+    static IntStream targetSizes() {
+        return IntStream.of(3).limit(Scale.of(0, 1));
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("targetSizes")
+    @Tag("scaled")
+    @Timeout(900)
+    void everyBrokerOfASecuredTargetDecryptsThePassword(int brokers) throws Exception {
+        try (ApacheKafka kafka = ApacheKafka.in(dir.resolve("kafka")).authorizer().tls().start();
+                ClusterProcesses cluster = ClusterProcesses.in(dir.resolve("mlog"), brokers);
+                Logins logins = Logins.securing(dir.resolve("security"), cluster);
+                Site source = Site.at(kafka.address())) {
+            cluster.start();
+            logins.admit();
+            source.createTopic("orders", brokers);
+            source.produce("orders", 0, 30);
+            for (int group = 0; group < 6; group++) {
+                source.commit("billing" + group, "orders", 0, group);
+            }
+            allow(source, ResourceType.TOPIC, "*", READ, DESCRIBE_CONFIGS, WRITE);
+            allow(source, ResourceType.GROUP, "*", READ);
+            allow(source, ResourceType.CLUSTER, "kafka-cluster", DESCRIBE_CONFIGS, ALTER, CLUSTER_ACTION);
+            String file = file(kafka.login("link", ScramMechanism.SCRAM_SHA_512));
+            SecureFiles admin = logins.files();
+            String[] create = {"link", "create", "old", "--source-config", file};
+            assertThat(Commands.run(Site.LIMIT, admin.as("app").with(create)).err())
+                    .containsIgnoringCase("ALTER");
+            admin.mlog(create).ok();
+
+            try (Site target = Site.at(cluster.addresses())) {
+                target.assertCopy(source, "orders");
+                Await.until(Site.LIMIT, "an offset", () -> !target.committed("billing5").isEmpty());
+                admin.mlog("link", "verify", "old").ok();
+
+                int controller = new ClusterView(cluster).awaitController(Site.LIMIT, 1);
+                cluster.node(controller).kill9();
+                source.produce("orders", 30, 60);
+                target.awaitCopy(source, "orders");
+                admin.mlog("link", "cutover", "old", "--yes").ok();
+                target.assertCopy(source, "orders");
+                for (int group = 0; group < 6; group++) {
+                    assertThat(target.committed("billing" + group)).containsValue((long) group);
+                }
+
+                target.produce("orders", 60, 90);
+                target.commit("billing0", "orders", 0, 25);
+                admin.mlog("link", "rollback", "old", "--yes").ok();
+                source.assertCopy(target, "orders");
+                assertThat(source.committed("billing0")).containsValue(25L);
+            }
+            for (int node = 1; node <= brokers; node++) {
+                cluster.node(node).kill9();
+                assertThat(cluster.node(node).process().output()).doesNotContain(PASSWORD);
+            }
+            for (Path stored : Folders.files(dir.resolve("mlog"))) {
+                assertThat(Files.readString(stored, StandardCharsets.ISO_8859_1).contains(PASSWORD))
+                        .as("the password in %s", stored)
+                        .isFalse();
+            }
         }
     }
 
