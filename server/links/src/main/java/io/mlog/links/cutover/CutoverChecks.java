@@ -54,7 +54,8 @@ public final class CutoverChecks {
     /** What prevents a cutover of the link's following topics now, as sentences. Blocks. */
     public List<String> blockers(Link link, Map<TopicPartition, Partition> progress) {
         List<MovingTopic> topics = following(link);
-        List<String> blockers = inMetadata(link, topics);
+        List<String> blockers =
+                inMetadata(link, topics.isEmpty() ? topics : MovingTopic.all(log.image(), link));
         if (topics.isEmpty() || !blockers.isEmpty()) {
             return blockers;
         }

@@ -211,6 +211,17 @@ class GroupCopyTest {
     }
 
     @Test
+    void describeNamesARolledBackTopicThatPreventsTheCutoverOfTheOthers() throws Exception {
+        source.createTopic(name + "-other", 1);
+        link(source);
+        target.mlog("link", "cutover", name, "--topics", name, "--yes").ok();
+        target.mlog("link", "rollback", name, "--yes").ok();
+
+        assertThat(target.mlog("link", "describe", name).ok().out())
+                .contains("A cutover is not possible yet", name + " was rolled back");
+    }
+
+    @Test
     void groupConfigsAreReportedWithTheirCommandUntilTheyAreSet() throws Exception {
         link(source);
         String group = name + " $x\n";
