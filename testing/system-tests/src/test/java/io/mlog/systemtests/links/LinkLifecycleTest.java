@@ -125,8 +125,9 @@ final class LinkLifecycleTest {
             assertRejected(target, "create old --limit 5Mb" + from, "must be bytes per second");
             assertRejected(target, "create old" + from, "'taken' already exists in this cluster");
             assertRejected(target, "pause old", "does not exist");
-            assertThat(link(target, "create old --topics orders,pay*" + from).ok().out())
-                    .containsPattern("match no topic.*: pay\\*");
+            assertRejected(target, "create old --topics orders,pay*" + from, "write 'pay.*'");
+            assertThat(link(target, "create old --topics orders,pay" + from).ok().out())
+                    .containsPattern("match no topic.*: pay\n");
             target.awaitCopy(source, "orders");
 
             assertRejected(target, "create old --topics payments" + from, "mlog link alter");
