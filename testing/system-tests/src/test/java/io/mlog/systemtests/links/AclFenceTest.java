@@ -148,6 +148,7 @@ class AclFenceTest {
             throws Exception {
         String topic = "guarded-returned";
         source.createTopic(topic, 1);
+        target.mlog("link", "alter", "old", "--topics", topic).ok();
         target.awaitCopy(source, topic);
         target.mlog("link", "cutover", "old", "--yes").ok();
         try (var producer = openTransaction(target.address(), Map.of(), topic)) {

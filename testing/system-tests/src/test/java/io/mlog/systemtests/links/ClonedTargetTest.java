@@ -35,12 +35,13 @@ final class ClonedTargetTest {
                 Site source = Site.at(ApacheKafka.shared().address());
                 Site target = Site.at(broker.address())) {
             broker.flag("--remote-store", store.url()).start();
-            for (String topic : List.of(moving, reopened, returning)) {
+            // A link adds new topics while one of its topics follows.
+            for (String topic : List.of(moving, reopened, returning, returning + "-following")) {
                 source.createTopic(topic, 1);
             }
             target.link(moving, source, moving + ".*");
             target.link(returning, source, returning + ".*");
-            target.mlog("link", "cutover", returning, "--yes").ok();
+            target.mlog("link", "cutover", returning, "--topics", returning, "--yes").ok();
 
             try (var onSource = openTransaction(source.address(), Map.of(), moving);
                     var onTarget = openTransaction(target.address(), Map.of(), returning)) {
