@@ -1,5 +1,6 @@
 package io.mlog.links.copy;
 
+import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinkedTopic.StopCause;
 import io.mlog.core.metadata.image.LinksImage;
@@ -96,6 +97,16 @@ final class CopyReport {
                         topic,
                         errors.size(),
                         Collections.min(errors)));
+    }
+
+    static void reportPauses(LinksImage links, FindingReport report) {
+        List<String> sentences = links.all().stream()
+                .filter(Link::paused)
+                .map(link -> "Link %1$s is paused: run 'mlog link resume %1$s' before the source's retention deletes uncopied records.".formatted(link.name()))
+                .toList();
+        if (!sentences.isEmpty()) {
+            report.cluster(FindingReport.Level.ADVICE, FindingCause.LINK_NOT_COPYING, String.join(" ", sentences));
+        }
     }
 
     static void reportStops(MetadataImage image, FindingReport report) {

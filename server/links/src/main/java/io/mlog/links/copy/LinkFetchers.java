@@ -121,6 +121,7 @@ public final class LinkFetchers implements Feature {
 
     @Override
     public void report(FindingReport report) {
+        CopyReport.reportPauses(context.log().image().links(), report);
         CopyReport.reportStops(context.log().image(), report);
         copies.values().forEach(copy -> CopyReport.reportFailures(copy, report));
     }

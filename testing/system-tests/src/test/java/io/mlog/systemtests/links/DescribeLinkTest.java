@@ -79,6 +79,7 @@ final class DescribeLinkTest {
                     .containsPattern("lag +1000")
                     .doesNotContain("time left")
                     .contains("A cutover is not possible yet");
+            assertThat(files.mlog("why", "cluster").out()).contains("Link old is paused");
             for (String change : List.of("create", "alter", "pause")) {
                 Await.eventually(() ->
                         broker.process()
