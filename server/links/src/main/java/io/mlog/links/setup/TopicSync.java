@@ -79,8 +79,8 @@ public final class TopicSync implements LinkTask {
         if (!follows && linked.stream().anyMatch(LinkedTopic::failedOver)) {
             problems.remove(link.name());
         } else {
-            boolean promoted = linked.stream().anyMatch(it -> it.state() == LinkState.PROMOTED);
-            problems.put(link.name(), new Run(link, image, follows || !promoted).sync());
+            boolean adds = follows || linked.stream().allMatch(LinkedTopic::rolledBack);
+            problems.put(link.name(), new Run(link, image, adds).sync());
         }
     }
 
