@@ -32,8 +32,8 @@ public final class VerifyLink {
      *
      * @param records the records that are equal in both clusters, without transaction markers
      * @param compacted the records of compacted topics that only one cluster still has
-     * @param undecided the part of {@code compacted} that may be differences, because the controller
-     *     had no memory to look for later records with their keys
+     * @param undecided the part of {@code compacted} that may be differences, because the
+     *     controller had no memory to look for later records with their keys
      * @param differences a sentence for each partition, topic or group that differs
      * @param notes sentences about what was skipped, or differs as expected
      */

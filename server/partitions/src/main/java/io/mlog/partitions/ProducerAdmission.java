@@ -77,7 +77,9 @@ final class ProducerAdmission {
             return checkOffsets(producerId, epoch);
         }
         int sequence = BatchHeader.baseSequence(batch, at);
-        SequenceOutcome judged = producers.check(producerId, epoch, sequence, BatchHeader.recordCount(batch, at), nowMs);
+        SequenceOutcome judged =
+                producers.check(
+                        producerId, epoch, sequence, BatchHeader.recordCount(batch, at), nowMs);
         AppendOutcome known = outcome(SharedProducerIds.review(replica, batch, at, judged));
         if (known != null) {
             return known;

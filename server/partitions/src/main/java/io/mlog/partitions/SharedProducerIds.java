@@ -20,22 +20,33 @@ final class SharedProducerIds {
     private SharedProducerIds() {}
 
     /**
-     * Replaces a duplicate that the log does not confirm with OUT_OF_ORDER_SEQUENCE_NUMBER. The Java
-     * client then sends the batch again with a new epoch.
+     * Replaces a duplicate that the log does not confirm with OUT_OF_ORDER_SEQUENCE_NUMBER. The
+     * Java client then sends the batch again with a new epoch.
      */
-    static SequenceOutcome review(ReplicaState replica, ByteBuffer batch, int at, SequenceOutcome judged) {
+    static SequenceOutcome review(
+            ReplicaState replica, ByteBuffer batch, int at, SequenceOutcome judged) {
         long producerId = BatchHeader.producerId(batch, at);
-        if (!(replica.link() instanceof LinkView.Writable link) || link.firstEpoch() == 0 || !ProducerIdRange.isShared(producerId)) {
+        if (!(replica.link() instanceof LinkView.Writable link)
+                || link.firstEpoch() == 0
+                || !ProducerIdRange.isShared(producerId)) {
             return judged;
         }
-        boolean unconfirmed = switch (judged) {
-            case SequenceOutcome.Accept _ -> false;
-            case SequenceOutcome.Duplicate duplicate -> !hasTimestamp(replica.log(), duplicate.baseOffset(), BatchHeader.baseTimestamp(batch, at));
-            case SequenceOutcome.Refuse refusal -> refusal.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
-        };
+        boolean unconfirmed =
+                switch (judged) {
+                    case SequenceOutcome.Accept _ -> false;
+                    case SequenceOutcome.Duplicate duplicate ->
+                            !hasTimestamp(
+                                    replica.log(),
+                                    duplicate.baseOffset(),
+                                    BatchHeader.baseTimestamp(batch, at));
+                    case SequenceOutcome.Refuse refusal ->
+                            refusal.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
+                };
         return unconfirmed
-                ? new SequenceOutcome.Refuse(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                        "producer ID %d may also be in use by a producer of the link's source: restart this producer".formatted(producerId))
+                ? new SequenceOutcome.Refuse(
+                        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                        "producer ID %d may also be in use by a producer of the link's source: restart this producer"
+                                .formatted(producerId))
                 : judged;
     }
 

@@ -1,16 +1,17 @@
 package io.mlog.partitions;
 
-import io.mlog.records.Codec;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.core.replication.LinkView;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
+import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Producer 7 of the source has written eight batches, and the topic is promoted. */
 final class SharedProducerIdsTest extends LinkedReplicas {

@@ -67,7 +67,10 @@ public final class AccessCopy {
     private static boolean usesPromotedTopic(MetadataImage image, String link, String principal) {
         return image.access().acls().stream()
                 .filter(acl -> acl.allow() && acl.resourceType() == ResourceType.TOPIC)
-                .filter(acl -> principal.equals(acl.principal()) || principal.equals(Acl.ANY_USER) || acl.principal().equals(Acl.ANY_USER))
+                .filter(acl ->
+                        principal.equals(acl.principal())
+                                || principal.equals(Acl.ANY_USER)
+                                || acl.principal().equals(Acl.ANY_USER))
                 .anyMatch(acl -> matchesPromotedTopic(image, link, acl));
     }
 
@@ -75,7 +78,10 @@ public final class AccessCopy {
         return image.links().topicsOf(link).stream()
                 .filter(topic -> topic.state() == LinkState.PROMOTED)
                 .flatMap(topic -> image.topic(topic.id()).stream())
-                .anyMatch(topic -> acl.prefixed() ? topic.name().startsWith(acl.name()) : acl.name().equals(Acl.ANY) || acl.name().equals(topic.name()));
+                .anyMatch(topic ->
+                        acl.prefixed()
+                                ? topic.name().startsWith(acl.name())
+                                : acl.name().equals(Acl.ANY) || acl.name().equals(topic.name()));
     }
 
     /** The edits that restrict come first, so that a partial result never allows too much. */

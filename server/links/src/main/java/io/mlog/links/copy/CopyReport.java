@@ -100,12 +100,18 @@ final class CopyReport {
     }
 
     static void reportPauses(LinksImage links, FindingReport report) {
-        List<String> sentences = links.all().stream()
-                .filter(Link::paused)
-                .map(link -> "Link %1$s is paused: run 'mlog link resume %1$s' before the source's retention deletes uncopied records.".formatted(link.name()))
-                .toList();
+        List<String> sentences =
+                links.all().stream()
+                        .filter(Link::paused)
+                        .map(link ->
+                                "Link %1$s is paused: run 'mlog link resume %1$s' before the source's retention deletes uncopied records."
+                                        .formatted(link.name()))
+                        .toList();
         if (!sentences.isEmpty()) {
-            report.cluster(FindingReport.Level.ADVICE, FindingCause.LINK_NOT_COPYING, String.join(" ", sentences));
+            report.cluster(
+                    FindingReport.Level.ADVICE,
+                    FindingCause.LINK_NOT_COPYING,
+                    String.join(" ", sentences));
         }
     }
 

@@ -135,7 +135,9 @@ public final class SwitchJob {
         LOG.info("{} of link {}: {}", request.kind(), request.name(), sentence);
         if (notes.size() <= MAX_NOTES) {
             notes.add(
-                    notes.size() < MAX_NOTES ? shortened(sentence) : "the controller's log has further notes");
+                    notes.size() < MAX_NOTES
+                            ? shortened(sentence)
+                            : "the controller's log has further notes");
         }
     }
 

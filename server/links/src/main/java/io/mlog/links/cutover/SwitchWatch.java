@@ -1,12 +1,12 @@
 package io.mlog.links.cutover;
 
-import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinkedTopic.FenceMethod;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.links.LinkTask;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * Reports writes to the source after a cutover or failover, and switches that were left unfinished. It never
- * changes the source. Thread-safe.
+ * Reports writes to the source after a cutover or failover, and switches that were left unfinished.
+ * It never changes the source. Thread-safe.
  */
 public final class SwitchWatch implements LinkTask {
     private final MetadataLog log;
@@ -91,9 +91,10 @@ public final class SwitchWatch implements LinkTask {
     /** The fence of an mlog source is complete. */
     private static boolean isWatched(LinkedTopic topic) {
         return topic.state() == LinkState.PROMOTED
-                && (topic.failedOver() || topic.sourceFence()
-                        .filter(fence -> fence.method() == FenceMethod.MLOG)
-                        .isEmpty());
+                && (topic.failedOver()
+                        || topic.sourceFence()
+                                .filter(fence -> fence.method() == FenceMethod.MLOG)
+                                .isEmpty());
     }
 
     /** The source may have more partitions than this cluster. */

@@ -343,7 +343,9 @@ final class KafkaRollback implements Rollback.Steps {
                                 name,
                                 topic.linked().cutoverOffset(name.partition()),
                                 new Fillers(
-                                        1 + ThreadLocalRandom.current().nextInt(Fillers.MAX_STRIDE)),
+                                        1
+                                                + ThreadLocalRandom.current()
+                                                        .nextInt(Fillers.MAX_STRIDE)),
                                 () -> progressed.accept(name)));
     }
 

@@ -24,8 +24,8 @@ public record MlogFence(MetadataLog log, Sources sources) implements Fencing {
         try (MlogClient client = new MlogClient(sources.of(link))) {
             client.call(links ->
                     links.fence(
-                                    new FenceTopics.Request(
-                                            link.sourceClusterId(), log.image().clusterId(), ids)));
+                            new FenceTopics.Request(
+                                    link.sourceClusterId(), log.image().clusterId(), ids)));
         }
     }
 
@@ -36,8 +36,8 @@ public record MlogFence(MetadataLog log, Sources sources) implements Fencing {
         try (MlogClient client = new MlogClient(source)) {
             client.call(links ->
                     links.unfence(
-                                    new UnfenceTopics.Request(
-                                            topics, Optional.of(log.image().clusterId()), false)));
+                            new UnfenceTopics.Request(
+                                    topics, Optional.of(log.image().clusterId()), false)));
         }
     }
 }

@@ -259,11 +259,11 @@ final class MlogRollback implements Rollback.Steps {
         }
         SwitchLink.Response result =
                 source.runSwitch(
-                                cutover(reverse, Action.START, names),
-                                progress -> {
-                                    job.check();
-                                    job.status("on the source: " + progress.status());
-                                });
+                        cutover(reverse, Action.START, names),
+                        progress -> {
+                            job.check();
+                            job.status("on the source: " + progress.status());
+                        });
         if (result.phase() != Phase.DONE) {
             throw Rollback.impossible("on the source, " + result.status());
         }
@@ -335,13 +335,13 @@ final class MlogRollback implements Rollback.Steps {
             boolean dryRun) {
         return source.call(links ->
                 links.reverse(
-                                new ReverseLink.Request(
-                                        topics.link().sourceClusterId(),
-                                        topics.context().log().image().clusterId(),
-                                        connection,
-                                        wanted,
-                                        delete,
-                                        dryRun)));
+                        new ReverseLink.Request(
+                                topics.link().sourceClusterId(),
+                                topics.context().log().image().clusterId(),
+                                connection,
+                                wanted,
+                                delete,
+                                dryRun)));
     }
 
     private long nowMs() {

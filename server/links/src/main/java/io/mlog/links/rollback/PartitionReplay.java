@@ -44,7 +44,11 @@ final class PartitionReplay {
      * {@code progressed} runs whenever the position has advanced, and may throw to end the step.
      */
     PartitionReplay(
-            Leaders local, TopicPartition partition, long cutoverOffset, Fillers fillers, Runnable progressed) {
+            Leaders local,
+            TopicPartition partition,
+            long cutoverOffset,
+            Fillers fillers,
+            Runnable progressed) {
         this.local = local;
         this.partition = partition;
         this.cutoverOffset = cutoverOffset;

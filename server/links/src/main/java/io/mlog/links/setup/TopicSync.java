@@ -1,6 +1,5 @@
 package io.mlog.links.setup;
 
-import io.mlog.links.sync.AccessSync;
 import io.mlog.config.RemoteSettings;
 import io.mlog.config.SchemaSettings;
 import io.mlog.config.SettingValues;
@@ -19,6 +18,7 @@ import io.mlog.links.LinkSteps;
 import io.mlog.links.LinkTask;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
+import io.mlog.links.sync.AccessSync;
 import io.mlog.links.sync.SchemaSync;
 import io.mlog.model.FindingCause;
 import io.mlog.model.InternalTopic;
@@ -63,7 +63,8 @@ public final class TopicSync implements LinkTask {
     /** By link and topic, from the last complete run. */
     private final Map<String, Map<String, String>> problems = new ConcurrentHashMap<>();
 
-    public TopicSync(FeatureContext context, BrokerService broker, Sources sources, AccessSync access) {
+    public TopicSync(
+            FeatureContext context, BrokerService broker, Sources sources, AccessSync access) {
         this.context = context;
         this.broker = broker;
         this.sources = sources;

@@ -309,7 +309,8 @@ public final class Source implements AutoCloseable {
                     case IllegalSaslStateException _ ->
                             new MlogException(
                                     ErrorCode.INVALID_CONFIG,
-                                    what + ": the listener does not expect SASL: check the port, and security.protocol in --source-config");
+                                    what
+                                            + ": the listener does not expect SASL: check the port, and security.protocol in --source-config");
                     case UnsupportedVersionException e ->
                             new MlogException(
                                     ErrorCode.INVALID_REQUEST,

@@ -71,7 +71,8 @@ public record GroupConfigs(Source source, MetadataImage image) {
         var groups =
                 source.admin()
                         .listConfigResources(
-                                Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions());
+                                Set.of(ConfigResource.Type.GROUP),
+                                new ListConfigResourcesOptions());
         return source.await(groups.all(), "list the groups that have configs").stream()
                 .sorted(Comparator.comparing(ConfigResource::name))
                 .toList();

@@ -174,7 +174,11 @@ final class GroupRound {
                 .filter(each -> !hasMoved(each.getKey()) && !hasResetPolicy(each.getKey()))
                 .map(each ->
                         "Share group '%s' has no start offset in %s on the source. In such partitions it skips the existing records here, unless you run this before its consumers move: mlog config --group %s --set %s=earliest"
-                                .formatted(each.getKey(), each.getValue(), ShellWord.of(each.getKey()), SHARE_RESET));
+                                .formatted(
+                                        each.getKey(),
+                                        each.getValue(),
+                                        ShellWord.of(each.getKey()),
+                                        SHARE_RESET));
     }
 
     private boolean hasResetPolicy(String group) {

@@ -106,7 +106,10 @@ public final class GroupSync implements LinkTask {
         return finalRound(link, topics, Mode.COPY_SETTLED);
     }
 
-    /** The sentences that {@link #copyFinal} would return, and the missing group configs. Commits no offset. */
+    /**
+     * The sentences that {@link #copyFinal} would return, and the missing group configs. Commits no
+     * offset.
+     */
     public List<String> warnings(Link link, Collection<String> topics) {
         List<String> warnings = new ArrayList<>();
         try {

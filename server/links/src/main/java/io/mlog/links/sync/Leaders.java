@@ -99,11 +99,13 @@ public interface Leaders {
     }
 
     default long logStartOffset(TopicPartition partition) {
-        return offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+        return offset(
+                partition, ListOffsetsRequest.EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
     }
 
     default long highWatermark(TopicPartition partition) {
-        return offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+        return offset(
+                partition, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
     }
 
     default long lastStableOffset(TopicPartition partition) {

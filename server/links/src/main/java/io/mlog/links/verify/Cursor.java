@@ -4,8 +4,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 
 /**
- * Where a verification continues. The client holds it between steps, so the controller may
- * change. During a step, that step's thread owns it.
+ * Where a verification continues. The client holds it between steps, so the controller may change.
+ * During a step, that step's thread owns it.
  */
 final class Cursor {
     static final long UNKNOWN = -1;
@@ -16,7 +16,9 @@ final class Cursor {
         /** A record after the compared ones may have replaced an unmatched record. */
         SOURCE_TAIL,
         LOCAL_TAIL,
-        /** Compaction may have removed an unmatched record, and its tombstone, since it was read. */
+        /**
+         * Compaction may have removed an unmatched record, and its tombstone, since it was read.
+         */
         SOURCE_AGAIN,
         LOCAL_AGAIN,
         DONE
@@ -90,6 +92,8 @@ final class Cursor {
     @Override
     public String toString() {
         return "%s %s %s %s %s %s %s %s %s %s"
-                .formatted(inGroups, partition, offset, end, waitedMs, patient, pass, counted, ticket, name);
+                .formatted(
+                        inGroups, partition, offset, end, waitedMs, patient, pass, counted, ticket,
+                        name);
     }
 }

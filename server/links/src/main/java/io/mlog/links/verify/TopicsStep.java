@@ -187,7 +187,8 @@ final class TopicsStep {
             difference = page.difference();
             if (difference.isEmpty() && cursor.pass != Cursor.Pass.DONE) {
                 // A link that is far behind must use up the patience, although it makes progress.
-                cursor.waitedMs = cursor.copied || cursor.pass != Cursor.Pass.COMPARE ? 0 : cursor.waitedMs;
+                cursor.waitedMs =
+                        cursor.copied || cursor.pass != Cursor.Pass.COMPARE ? 0 : cursor.waitedMs;
                 return true;
             }
         } catch (PartitionComparison.BehindException e) {

@@ -34,8 +34,8 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /**
- * The leader of one partition, which checks sequences and epochs as Kafka does and returns three batches for a
- * fetch.
+ * The leader of one partition, which checks sequences and epochs as Kafka does and returns three
+ * batches for a fetch.
  */
 final class MemoryLeader implements Leaders {
     private final TreeMap<Long, ByteBuffer> byLastOffset = new TreeMap<>();

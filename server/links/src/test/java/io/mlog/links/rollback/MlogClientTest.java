@@ -42,7 +42,8 @@ final class MlogClientTest {
             try (Socket retry = listener.accept()) {
                 announce(retry, 3);
                 assertThatThrownBy(call::join)
-                        .hasMessageContainingAll("a request to the source failed", Integer.toString(48 << 20));
+                        .hasMessageContainingAll(
+                                "a request to the source failed", Integer.toString(48 << 20));
             }
             assertThat(memory.usedBytes(MemoryKind.WORK)).isZero();
         }

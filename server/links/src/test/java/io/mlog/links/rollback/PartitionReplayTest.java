@@ -208,7 +208,8 @@ class PartitionReplayTest {
     }
 
     private PartitionReplay replay(int stride) {
-        return new PartitionReplay(local, new TopicPartition("t", 0), 1, new Fillers(stride), () -> {});
+        return new PartitionReplay(
+                local, new TopicPartition("t", 0), 1, new Fillers(stride), () -> {});
     }
 
     /** A batch has room for two records. */

@@ -116,10 +116,11 @@ class PartitionComparisonTest {
         compacts = true;
         source.write(0, "a . z");
         local.write(0, ". b z");
-        afterFetch = (_, _) -> {
-            source.write(3, "x x x x b");
-            local.write(3, "x x x x . a");
-        };
+        afterFetch =
+                (_, _) -> {
+                    source.write(3, "x x x x b");
+                    local.write(3, "x x x x . a");
+                };
 
         assertThat(compare()).isEqualTo(new PageComparison(1, 2, Optional.empty()));
     }
@@ -139,11 +140,12 @@ class PartitionComparisonTest {
         compacts = true;
         source.write(0, "a x y a z");
         local.write(0, ". x y a z");
-        afterFetch = (cursor, unmatched) -> {
-            unmatched.close();
-            cursor.begin(Cursor.Pass.COMPARE, 0);
-            afterFetch = (_, _) -> {};
-        };
+        afterFetch =
+                (cursor, unmatched) -> {
+                    unmatched.close();
+                    cursor.begin(Cursor.Pass.COMPARE, 0);
+                    afterFetch = (_, _) -> {};
+                };
 
         assertThat(compare()).isEqualTo(new PageComparison(4, 1, Optional.empty()));
     }
@@ -258,15 +260,27 @@ class PartitionComparisonTest {
                 var record =
                         new SimpleRecord(
                                 0,
-                                word.equals("_") ? null : word.replaceAll("\\W", "").getBytes(UTF_8),
+                                word.equals("_")
+                                        ? null
+                                        : word.replaceAll("\\W", "").getBytes(UTF_8),
                                 word.endsWith("-") ? null : new byte[1]);
                 if (word.equals("#")) {
-                    var type = aborted.contains(offset - 1) ? ControlRecordType.ABORT : ControlRecordType.COMMIT;
-                    batches.put(offset, MemoryRecords.withEndTransactionMarker(offset, 0, 0, 7, (short) 0, new EndTransactionMarker(type, 0)));
+                    var type =
+                            aborted.contains(offset - 1)
+                                    ? ControlRecordType.ABORT
+                                    : ControlRecordType.COMMIT;
+                    batches.put(
+                            offset,
+                            MemoryRecords.withEndTransactionMarker(
+                                    offset, 0, 0, 7, (short) 0, new EndTransactionMarker(type, 0)));
                 } else if (word.matches(".*[+!?]")) {
-                    batches.put(offset, MemoryRecords.withTransactionalRecords(offset, Compression.NONE, 7, (short) 0, 0, 0, record));
+                    batches.put(
+                            offset,
+                            MemoryRecords.withTransactionalRecords(
+                                    offset, Compression.NONE, 7, (short) 0, 0, 0, record));
                 } else if (!word.equals(".")) {
-                    batches.put(offset, MemoryRecords.withRecords(offset, Compression.NONE, record));
+                    batches.put(
+                            offset, MemoryRecords.withRecords(offset, Compression.NONE, record));
                 }
                 if (word.endsWith("!")) {
                     aborted.add(offset);
@@ -299,17 +313,26 @@ class PartitionComparisonTest {
         public PartitionData fetch(
                 TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
             boolean committed = isolation == IsolationLevel.READ_COMMITTED;
-            List<MemoryRecords> next = batches.subMap(offset, committed ? open : Long.MAX_VALUE).values().stream().limit(3).toList();
-            ByteBuffer bytes = ByteBuffer.allocate(next.stream().mapToInt(MemoryRecords::sizeInBytes).sum());
+            List<MemoryRecords> next =
+                    batches.subMap(offset, committed ? open : Long.MAX_VALUE).values().stream()
+                            .limit(3)
+                            .toList();
+            ByteBuffer bytes =
+                    ByteBuffer.allocate(next.stream().mapToInt(MemoryRecords::sizeInBytes).sum());
             next.forEach(batch -> bytes.put(batch.buffer()));
             return new PartitionData()
                     .setLastStableOffset(lastStableOffset(partition))
                     .setAbortedTransactions(
                             aborted.stream()
                                     .filter(first -> committed && first + 1 >= offset)
-                                    .map(first -> new AbortedTransaction().setProducerId(7).setFirstOffset(first))
+                                    .map(first ->
+                                            new AbortedTransaction()
+                                                    .setProducerId(7)
+                                                    .setFirstOffset(first))
                                     .toList())
-                    .setRecords(MemoryRecords.readableRecords(bytes.slice(0, bytes.position() - (next.size() == 3 ? 5 : 0))));
+                    .setRecords(
+                            MemoryRecords.readableRecords(
+                                    bytes.slice(0, bytes.position() - (next.size() == 3 ? 5 : 0))));
         }
 
         @Override

@@ -51,7 +51,9 @@ class AccessCopyTest {
                                     reader("both", "late"),
                                     reader("leaver", "late"),
                                     reader("stayer", "early"),
-                                    member("stayer", "moved-group"), member("leaver", "retired-group"), TEAM))
+                                    member("stayer", "moved-group"),
+                                    member("leaver", "retired-group"),
+                                    TEAM))
                     .all()
                     .get();
             setQuota(source, "user", "both", "producer_byte_rate", 222.0);
@@ -74,7 +76,9 @@ class AccessCopyTest {
                                             reader("both", "late"),
                                             reader("leaver", "late"),
                                             reader("stayer", "early"),
-                                            member("stayer", "moved-group"), member("leaver", "retired-group"), TEAM)
+                                            member("stayer", "moved-group"),
+                                            member("leaver", "retired-group"),
+                                            TEAM)
                                     .map(AclBinding::toFilter)
                                     .toList())
                     .all()
@@ -114,7 +118,9 @@ class AccessCopyTest {
     }
 
     private static AclBinding member(String user, String group) {
-        return new AclBinding(new ResourcePattern(ResourceType.GROUP, group, PatternType.LITERAL), reader(user, group).entry());
+        return new AclBinding(
+                new ResourcePattern(ResourceType.GROUP, group, PatternType.LITERAL),
+                reader(user, group).entry());
     }
 
     private static void setQuota(

@@ -236,7 +236,16 @@ class GroupCopyTest {
         String setting = "share.auto.offset.reset=earliest";
         String command = "mlog config --group '%s $x\\u000a' --set %s\n".formatted(name, setting);
 
-        target.awaitOutput(command, "link", "create", name, "--from", source.address(), "--topics", name + ".*", "--dry-run");
+        target.awaitOutput(
+                command,
+                "link",
+                "create",
+                name,
+                "--from",
+                source.address(),
+                "--topics",
+                name + ".*",
+                "--dry-run");
         assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out()).contains(command);
         target.mlog("config", "--group", group, "--set", setting).ok();
         assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out())
@@ -274,7 +283,10 @@ class GroupCopyTest {
                                 "1",
                                 "streams",
                                 "exactly_once_v2"))) {
-            Await.until(LIMIT, "the counts", () -> site.read(output, IsolationLevel.READ_COMMITTED).size() >= words);
+            Await.until(
+                    LIMIT,
+                    "the counts",
+                    () -> site.read(output, IsolationLevel.READ_COMMITTED).size() >= words);
             application.stdin().close();
             assertThat(application.awaitExit(LIMIT)).as(application.output()).isZero();
         }

@@ -156,7 +156,8 @@ class RollbackToMlogTest {
         assertThat(link("rollback").err()).contains("nothing was changed");
 
         primaries.startAgain();
-        standby.awaitOutput("this cluster lacks: %s-0 up to offset".formatted(topic), "why", "cluster");
+        standby.awaitOutput(
+                "this cluster lacks: %s-0 up to offset".formatted(topic), "why", "cluster");
         standby.awaitOutput(
                 "truncate the records of topic", "link", "rollback", topic, "--dry-run");
         assertThat(link("rollback").ok().out())

@@ -148,7 +148,13 @@ final class SecuredSourceTest {
             }
             allow(source, ResourceType.TOPIC, "*", READ, DESCRIBE_CONFIGS, WRITE);
             allow(source, ResourceType.GROUP, "*", READ);
-            allow(source, ResourceType.CLUSTER, "kafka-cluster", DESCRIBE_CONFIGS, ALTER, CLUSTER_ACTION);
+            allow(
+                    source,
+                    ResourceType.CLUSTER,
+                    "kafka-cluster",
+                    DESCRIBE_CONFIGS,
+                    ALTER,
+                    CLUSTER_ACTION);
             String file = file(kafka.login("link", ScramMechanism.SCRAM_SHA_512));
             SecureFiles admin = logins.files();
             String[] create = {"link", "create", "old", "--source-config", file};

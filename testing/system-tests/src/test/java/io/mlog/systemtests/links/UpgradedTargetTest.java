@@ -52,7 +52,8 @@ class UpgradedTargetTest {
     }
 
     @Test
-    void aRunningProducerWithTheIdOfACopiedOneLosesNoRecord(@TempDir Path directory) throws Exception {
+    void aRunningProducerWithTheIdOfACopiedOneLosesNoRecord(@TempDir Path directory)
+            throws Exception {
         try (ApacheKafka kafka = ApacheKafka.in(directory.resolve("kafka")).start();
                 BrokerProcess broker = BrokerProcess.in(directory.resolve("mlog"));
                 Site source = Site.at(kafka.address());
@@ -68,12 +69,15 @@ class UpgradedTargetTest {
                 assertThat(broker.stop()).isZero();
                 broker.ownProgram();
                 broker.start();
-                target.awaitOutput("is created", "link", "create", name, "--from", source.address());
+                target.awaitOutput(
+                        "is created", "link", "create", name, "--from", source.address());
                 target.mlog("link", "cutover", name, "--yes").ok();
 
                 Site.produce(running, name, 1, 2);
             }
-            assertThat(target.read(name, IsolationLevel.READ_UNCOMMITTED)).extracting(Site.Row::key).containsExactly("0", "1");
+            assertThat(target.read(name, IsolationLevel.READ_UNCOMMITTED))
+                    .extracting(Site.Row::key)
+                    .containsExactly("0", "1");
         }
     }
 

@@ -13,7 +13,10 @@ import java.util.List;
 final class LinkText {
     private LinkText() {}
 
-    /** One line for each sentence, even if a group or user of the source has a line break in its name. */
+    /**
+     * One line for each sentence, even if a group or user of the source has a line break in its
+     * name.
+     */
     static String lines(List<String> sentences) {
         return String.join("\n", sentences.stream().map(Printable::of).toList());
     }

@@ -114,8 +114,7 @@ final class SourceOptions {
                 && target.tls().isEmpty()
                 && !target.addresses().stream()
                         .allMatch(it -> it.host().matches("localhost|127\\.[\\d.]+|::1"))) {
-            target.notices()
-                    .accept("the link's credentials are sent to this cluster without TLS");
+            target.notices().accept("the link's credentials are sent to this cluster without TLS");
         }
         return properties;
     }

@@ -52,7 +52,8 @@ final class VerifyLinkCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            VerifyLink.Response total = admin.links().verify(name, SourceOptions.patterns(topics), this::print);
+            VerifyLink.Response total =
+                    admin.links().verify(name, SourceOptions.patterns(topics), this::print);
             int differences = total.differences().size();
             String compacted =
                     total.compacted() == 0
@@ -102,7 +103,8 @@ final class VerifyLinkCommand implements Callable<Integer> {
                 .forEach(each -> output.tell("note: " + Printable.of(each), "note", each));
         soFar.differences().stream()
                 .skip(printedDifferences)
-                .forEach(each -> output.tell("difference: " + Printable.of(each), "difference", each));
+                .forEach(each ->
+                        output.tell("difference: " + Printable.of(each), "difference", each));
         printedNotes = soFar.notes().size();
         printedDifferences = soFar.differences().size();
         if (soFar.cursor().isPresent() && System.nanoTime() - progressNanos > PROGRESS_NANOS) {

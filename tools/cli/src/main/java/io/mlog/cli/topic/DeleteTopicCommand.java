@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 /** Deletes a topic with all its records. */
 @Command(
         name = "delete",
-        description = {"Delete a topic and all its records.", "This cannot be undone. A cluster link copies a following topic again, unless you first exclude the topic with 'mlog link alter'."},
+        description = {
+            "Delete a topic and all its records.",
+            "This cannot be undone. A cluster link copies a following topic again, unless you first exclude the topic with 'mlog link alter'."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic delete orders", "  mlog topic delete orders --if-exists"})
