@@ -37,7 +37,7 @@ final class RuntimeRules {
                     "java\\.nio\\.channels\\.\\w*(Socket|Datagram)Channel\\..*",
                     "java\\.net\\.(http\\.|URL\\.open).*",
                     "io\\.netty\\..*",
-                    "org\\.apache\\.kafka\\.clients\\..*(KafkaProducer|KafkaConsumer|Admin|Client)\\.(<init>|create).*");
+                    "org\\.apache\\.kafka\\.clients\\..*(KafkaProducer|KafkaConsumer|Admin|Client)\\.(<init>|create)\\(.*");
 
     /** The programs and libraries around the broker, and the adapters of Raft, gossip and S3. */
     private static final String[] OUTSIDE = {
