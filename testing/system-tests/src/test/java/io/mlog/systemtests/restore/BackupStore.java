@@ -108,10 +108,13 @@ public record BackupStore(Path root) {
                     "a backup with " + ends,
                     () -> {
                         MetadataImage image = Backup.list(store, cluster).getLast().read(store);
-                        return image.topicsByName().keySet().containsAll(topics)
-                                && ends.entrySet().stream()
-                                        .allMatch(end ->
-                                                endOf(image, end.getKey()) >= end.getValue());
+                        ends.forEach((partition, end) -> {
+                            long uploaded = endOf(image, partition);
+                            if (uploaded < end) {
+                                throw new IllegalStateException(partition + " ends at " + uploaded);
+                            }
+                        });
+                        return image.topicsByName().keySet().containsAll(topics);
                     });
             return cluster;
         }

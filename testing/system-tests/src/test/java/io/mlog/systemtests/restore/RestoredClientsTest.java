@@ -1,5 +1,8 @@
 package io.mlog.systemtests.restore;
 
+import java.util.Set;
+import java.util.HashSet;
+import io.mlog.model.InternalTopics;
 import static io.mlog.systemtests.restore.BackupStore.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,7 +48,11 @@ class RestoredClientsTest {
             shop.send("prices", "salt", "1");
             shop.send("prices", "salt", null);
             shop.send("prices", "tea", null);
-            store.awaitBackup(lost.addresses(), Shop.UNTIERED);
+            // The groups are already backed up. The open transaction holds back their later records.
+            Set<String> ignored = new HashSet<>(Shop.UNTIERED);
+            ignored.add(InternalTopics.CONSUMER_OFFSETS);
+            ignored.add(InternalTopics.SHARE_GROUP_STATE);
+            store.awaitBackup(lost.addresses(), ignored);
             for (int node = 1; node <= lost.size(); node++) {
                 lost.node(node).kill9();
             }
