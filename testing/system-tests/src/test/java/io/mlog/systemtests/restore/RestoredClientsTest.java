@@ -1,12 +1,10 @@
 package io.mlog.systemtests.restore;
 
-import java.util.Set;
-import java.util.HashSet;
-import io.mlog.model.InternalTopics;
 import static io.mlog.systemtests.restore.BackupStore.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.model.InternalTopics;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -21,9 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -48,7 +48,8 @@ class RestoredClientsTest {
             shop.send("prices", "salt", "1");
             shop.send("prices", "salt", null);
             shop.send("prices", "tea", null);
-            // The groups are already backed up. The open transaction holds back their later records.
+            // The groups are already backed up. The open transaction holds back their later
+            // records.
             Set<String> ignored = new HashSet<>(Shop.UNTIERED);
             ignored.add(InternalTopics.CONSUMER_OFFSETS);
             ignored.add(InternalTopics.SHARE_GROUP_STATE);
