@@ -111,7 +111,7 @@ public final class TopicSync implements LinkTask {
         }
     }
 
-    /** Why the link cannot add a topic. A schemas topic without any record gives way. */
+    /** Why the link cannot add a topic. An empty local schemas topic is replaced. */
     static Optional<String> conflict(FeatureContext context, String link, SourceTopic topic) {
         MetadataImage image = context.log().image();
         return topic.isKnownTo(link, image)
