@@ -45,6 +45,17 @@ export async function download(page, text, file) {
   await writeFile(file, await readFile(await saved.path()));
 }
 
+/** Presses the first copy button with this name, and pastes. A page on plain HTTP cannot read the clipboard in another way. */
+export async function copies(page, name, ...lines) {
+  await (await top(page)).getByRole('button', { name, exact: true }).first().click();
+  await see(page, /^Copied$/);
+  await page.evaluate(() => {
+    window.pasted = new Promise(done => addEventListener('paste', event => done(event.clipboardData.getData('text/plain')), { once: true }));
+  });
+  await key(page, 'ControlOrMeta+V');
+  assert.equal(await page.evaluate(() => window.pasted), lines.join('\n'));
+}
+
 export async function openSecondRecordByKeys(page) {
   await rows(page).first().focus();
   await key(page, 'ArrowDown');
