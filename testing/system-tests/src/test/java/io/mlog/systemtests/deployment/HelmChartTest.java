@@ -133,8 +133,10 @@ final class HelmChartTest {
                 .containsEntry("MLOG_ADVERTISED_LISTENERS", "EXTERNAL://mlog-1.outside.test:9095")
                 .doesNotContainKey("MLOG_RETENTION_MS");
 
-        kubernetes.shell(
-                "for n in 1 2; do kubectl delete pvc/data-mlog-$n pod/mlog-$n --force; done");
+        for (String moved : List.of("mlog-1", "mlog-2")) {
+            kubernetes.replaceVolume(moved);
+            kubernetes.awaitNodes(3);
+        }
         assertThat(kubernetes.awaitNodes(3)).containsExactlyInAnyOrder("large", "one", "two");
         kubernetes.deploy(CHART, "--reuse-values --set external.firstNodePort=30010");
         assertThat(nodePorts()).isEqualTo("30010 30011 30012");
