@@ -69,6 +69,7 @@ class TopicLinkTest {
                                 Map.of(),
                                 fences,
                                 Map.of(),
+                                Map.of(),
                                 0),
                         ID)
                 .orElseThrow();

@@ -80,7 +80,11 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     }
 
     private static long linkBytes(LinksImage links) {
-        long bytes = (long) CONFIG_BYTES * (links.fences().size() + links.deletedTopics().size());
+        long bytes =
+                (long) CONFIG_BYTES
+                        * (links.fences().size()
+                                + links.deletedTopics().size()
+                                + links.promotionEpochs().size());
         for (Link link : links.all()) {
             bytes += accessBytes(links.copiedBy(link.name()));
             bytes +=

@@ -8,8 +8,8 @@ public sealed interface LinkView {
     /**
      * The topic is not linked, or is promoted.
      *
-     * @param firstEpoch the leader epoch of the promotion, which no copied batch reaches; 0 without
-     *     a link
+     * @param firstEpoch the leader epoch of the promotion, which no copied batch reaches; 0 if the
+     *     topic was never linked
      */
     record Writable(long rollbackOffset, int firstEpoch) implements LinkView {
         public static final Writable UNLINKED = new Writable(Long.MAX_VALUE, 0);

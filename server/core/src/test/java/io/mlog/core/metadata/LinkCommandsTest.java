@@ -21,6 +21,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.replication.LinkView;
 import io.mlog.model.Acl;
 import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopics;
@@ -354,6 +355,20 @@ class LinkCommandsTest {
         }
         assertThat(rejected(new LinkStep.Create(link("more", "kafka")))).contains("limit");
         assertThat(rejected(new LinkStep.AdoptTopic("link1", ORDERS, 0))).contains("link 'old'");
+    }
+
+    @Test
+    void replicasStillKnowThatALogWasCopiedAfterItsLinkIsDeleted() {
+        done(CUT_OVER);
+        int promotion = linked().promotionEpoch();
+
+        done(new LinkStep.Delete("old", false));
+
+        assertThat(promotion).isPositive();
+        assertThat(cluster.image().links().view(ORDERS, 0))
+                .isEqualTo(new LinkView.Writable(Long.MAX_VALUE, promotion));
+        cluster.done(new DeleteTopic("orders", ORDERS));
+        assertThat(cluster.image().links().promotionEpochs()).isEmpty();
     }
 
     @Test

@@ -70,7 +70,10 @@ final class SyncRoundsTest {
 
     private SyncRounds rounds(LinkTask first) {
         return new SyncRounds(
-                () -> new LinksImage(links, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0),
+                () ->
+                        new LinksImage(
+                                links, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(),
+                                0),
                 () -> controller,
                 queued::add,
                 List.of(first, link -> ran.add(link.name())));

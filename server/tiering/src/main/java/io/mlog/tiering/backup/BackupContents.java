@@ -86,6 +86,7 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 Map.of(),
                 links.fences(),
                 Map.of(),
+                Map.of(),
                 links.firstEpoch());
     }
 

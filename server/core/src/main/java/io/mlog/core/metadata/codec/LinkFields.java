@@ -33,6 +33,7 @@ final class LinkFields {
         putByName(links.movedGroups(), groups -> putGroups(groups, out), out);
         putById(links.fences(), out::putText, out);
         putById(links.deletedTopics(), out::putText, out);
+        putById(links.promotionEpochs(), out::putInt, out);
         out.putInt(links.firstEpoch());
     }
 
@@ -47,6 +48,7 @@ final class LinkFields {
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeText, () -> takeGroups(in)),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeText),
+                in.takeMap(LEAST_ENTRY_BYTES, in::takeTopicId, in::takeInt),
                 in.takeInt());
     }
 

@@ -16,6 +16,7 @@ final class LinksDraft {
     private final Map<TopicId, @Nullable LinkedTopic> changedTopics = new HashMap<>();
     private final Map<TopicId, @Nullable String> changedFences = new HashMap<>();
     private final Map<TopicId, @Nullable String> changedDeletions = new HashMap<>();
+    private final Map<TopicId, @Nullable Integer> changedPromotions = new HashMap<>();
     private final LinksImage before;
     private int firstEpoch;
 
@@ -64,11 +65,17 @@ final class LinksDraft {
         if (before.fences().containsKey(id) || changedFences.containsKey(id)) {
             changedFences.put(id, null);
         }
+        if (before.promotionEpochs().containsKey(id) || changedPromotions.containsKey(id)) {
+            changedPromotions.put(id, null);
+        }
     }
 
     void removeLink(String name) {
         LinksImage present = image();
-        present.topicsOf(name).forEach(topic -> changedTopics.put(topic.id(), null));
+        for (LinkedTopic topic : present.topicsOf(name)) {
+            changedTopics.put(topic.id(), null);
+            changedPromotions.put(topic.id(), topic.promotionEpoch());
+        }
         present.deletedTopics()
                 .forEach((id, link) -> {
                     if (link.equals(name)) {
@@ -88,6 +95,7 @@ final class LinksDraft {
                 && copiedAccess.map().equals(before.copiedAccess())
                 && movedGroups.map().equals(before.movedGroups())
                 && changedDeletions.isEmpty()
+                && changedPromotions.isEmpty()
                 && firstEpoch == before.firstEpoch()) {
             return before;
         }
@@ -98,6 +106,7 @@ final class LinksDraft {
                 movedGroups.map(),
                 SharedMap.copyOf(before.fences()).with(changedFences),
                 SharedMap.copyOf(before.deletedTopics()).with(changedDeletions),
+                SharedMap.copyOf(before.promotionEpochs()).with(changedPromotions),
                 firstEpoch);
     }
 }

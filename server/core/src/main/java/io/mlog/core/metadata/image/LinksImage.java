@@ -20,6 +20,8 @@ import java.util.TreeMap;
  *     still write to these topics.
  * @param deletedTopics the link of each topic that was deleted after its promotion. That link does
  *     not copy the source's outdated topic again.
+ * @param promotionEpochs the promotion epoch of each topic whose link was deleted. Its log still
+ *     contains the source's producer IDs.
  * @param firstEpoch above the leader and partition epochs of every deleted topic. A link can bring
  *     a deleted topic ID back, and a broker that has missed the deletion would ignore lower epochs.
  */
@@ -30,10 +32,11 @@ public record LinksImage(
         Map<String, Set<String>> movedGroups,
         Map<TopicId, String> fences,
         Map<TopicId, String> deletedTopics,
+        Map<TopicId, Integer> promotionEpochs,
         int firstEpoch) {
 
     public static final LinksImage EMPTY =
-            new LinksImage(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0);
+            new LinksImage(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), 0);
 
     public LinksImage {
         byName = Map.copyOf(byName);
@@ -42,6 +45,7 @@ public record LinksImage(
         movedGroups = Map.copyOf(movedGroups);
         fences = SharedMap.copyOf(fences);
         deletedTopics = SharedMap.copyOf(deletedTopics);
+        promotionEpochs = SharedMap.copyOf(promotionEpochs);
     }
 
     /** The links in the order of their names. */
@@ -89,7 +93,12 @@ public record LinksImage(
     public LinkView view(TopicId id, int partition) {
         LinkedTopic topic = topics.get(id);
         if (topic == null) {
-            return fenceOf(id, LinkView.Writable.UNLINKED);
+            Integer promoted = promotionEpochs.get(id);
+            return fenceOf(
+                    id,
+                    promoted == null
+                            ? LinkView.Writable.UNLINKED
+                            : new LinkView.Writable(Long.MAX_VALUE, promoted));
         }
         LinkedTopic.Truncation truncation = topic.truncations().get(partition);
         return switch (topic.state()) {
