@@ -129,7 +129,8 @@ final class ClusterQueries {
         return new DescribeCluster.Response(
                 first.clusterId(),
                 first.nodes().stream().map(node -> completed(node, lags, problems)).toList(),
-                first.raft());
+                first.raft(),
+                first.clusterName());
     }
 
     private static DescribeCluster.Node completed(

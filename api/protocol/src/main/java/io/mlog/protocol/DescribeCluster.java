@@ -27,10 +27,23 @@ public final class DescribeCluster {
      * The cluster.
      *
      * @param clusterId the permanent cluster ID
+     * @param clusterName the setting {@code cluster-name}
      */
-    public record Response(String clusterId, List<Node> nodes, Raft raft) implements RpcResponse {
+    public record Response(
+            String clusterId, List<Node> nodes, Raft raft, Optional<String> clusterName)
+            implements RpcResponse {
         public Response {
             nodes = List.copyOf(nodes);
+        }
+
+        /** A cluster without a name. */
+        public Response(String clusterId, List<Node> nodes, Raft raft) {
+            this(clusterId, nodes, raft, Optional.empty());
+        }
+
+        /** Returns the cluster's name, or its ID if it has no name. */
+        public String displayName() {
+            return clusterName.orElse(clusterId);
         }
     }
 

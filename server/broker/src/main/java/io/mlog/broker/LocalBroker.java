@@ -5,6 +5,7 @@ import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.LiveConfig;
+import io.mlog.config.Settings;
 import io.mlog.config.TopicConfigEntries;
 import io.mlog.core.membership.Member;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -63,6 +64,11 @@ final class LocalBroker implements BrokerService {
     @Override
     public String clusterId() {
         return log.image().clusterId();
+    }
+
+    @Override
+    public Optional<String> clusterName() {
+        return live.now().settings().find(Settings.CLUSTER_NAME);
     }
 
     @Override

@@ -29,7 +29,7 @@ public record Setting<T>(
         CLUSTER_WIDE,
         /** The startup value is stored in the metadata, and applies when all brokers have it. */
         STORED,
-        /** Affects commits, elections, deletion or backups, so no broker has its own value. */
+        /** Cannot be changed for one broker, for example because it affects commits or backups. */
         SHARED,
         /** A new broker inherits it, but brokers may have good reasons to differ. */
         INHERITED,

@@ -3,12 +3,14 @@ package io.mlog.config;
 import static io.mlog.config.Setting.Trait.CLUSTER_WIDE;
 import static io.mlog.config.Setting.Trait.DYNAMIC;
 import static io.mlog.config.Setting.Trait.INHERITED;
+import static io.mlog.config.Setting.Trait.SHARED;
 import static io.mlog.config.SettingForms.address;
 import static io.mlog.config.SettingForms.choice;
 import static io.mlog.config.SettingForms.flag;
 import static io.mlog.config.SettingForms.number;
 
 import io.mlog.config.Setting.Trait;
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.model.HostPort;
@@ -126,6 +128,13 @@ public final class Settings {
                             "NAME"),
                     Optional.empty(),
                     "Rack of this broker. The replicas of a partition are spread across racks, and consumers with the same client.rack can fetch from this broker.");
+    public static final Setting<String> CLUSTER_NAME =
+            new Setting<>(
+                            ConfigOwner.CLUSTER_NAME,
+                            NODE_ID.kind(),
+                            Optional.empty(),
+                            "Name that the console and the commands show instead of the cluster ID, such as production. A restore does not copy it.")
+                    .with(DYNAMIC, CLUSTER_WIDE, SHARED);
     public static final Setting<List<Secret>> CLUSTER_KEY =
             new Setting<>(
                     "cluster-key",
@@ -549,6 +558,7 @@ public final class Settings {
                     BOOTSTRAP_EXPECT,
                     PEER,
                     RACK,
+                    CLUSTER_NAME,
                     CLUSTER_KEY,
                     FLUSH,
                     FLUSH_METHOD,

@@ -18,7 +18,9 @@ final class SettingsPageTest {
     /** Each section of the page, with a pattern for the names of its settings. */
     private static final Map<String, String> SECTIONS =
             Map.ofEntries(
-                    entry("node", "node-id|data-dir|rack|peer|bootstrap(-expect)?|max-metadata-.*"),
+                    entry(
+                            "node",
+                            "node-id|cluster-name|data-dir|rack|peer|bootstrap(-expect)?|max-metadata-.*"),
                     entry("addresses", ".*(-addr|-port|listeners)"),
                     entry(
                             "topics",

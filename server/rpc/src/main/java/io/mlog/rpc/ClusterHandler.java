@@ -107,9 +107,8 @@ final class ClusterHandler {
                                                 call.caller()))
                                 .toList(),
                         new DescribeCluster.Raft(
-                                broker.raftLeaderNodeId(),
-                                broker.raftTerm(),
-                                broker.raftVoters())));
+                                broker.raftLeaderNodeId(), broker.raftTerm(), broker.raftVoters()),
+                        broker.clusterName()));
     }
 
     void describeQuorum(DescribeQuorum.Request request, Call call) {

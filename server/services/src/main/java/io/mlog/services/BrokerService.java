@@ -9,8 +9,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** This broker's data about itself and its cluster beyond the metadata image. Never blocks. */
 public interface BrokerService {
-    /** The cluster's permanent name. */
+    /** The cluster's permanent ID. */
     String clusterId();
+
+    /** The setting {@code cluster-name}. */
+    default Optional<String> clusterName() {
+        return Optional.empty();
+    }
 
     /** This broker's number, as Kafka clients see it. */
     int brokerId();

@@ -41,7 +41,7 @@ final class HomePage {
     static String of(HttpSite.Services services, String host, Caller caller) {
         String address = escaped(host);
         return FRAME.formatted(
-                escaped(services.broker().clusterId()),
+                escaped(services.broker().clusterName().orElse(services.broker().clusterId())),
                 services.broker().brokerId(),
                 address,
                 address,

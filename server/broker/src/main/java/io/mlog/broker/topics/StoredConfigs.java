@@ -176,7 +176,10 @@ public final class StoredConfigs implements ConfigService {
         boolean isNew =
                 group
                         ? OwnGroupConfigs.contains(name)
-                        : Settings.named(name).filter(each -> each.is(Trait.STORED)).isPresent();
+                        : name.equals(ConfigOwner.CLUSTER_NAME)
+                                || Settings.named(name)
+                                        .filter(each -> each.is(Trait.STORED))
+                                        .isPresent();
         if (isNew && log.image().level() < MetadataLevel.SAFEGUARDS) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,

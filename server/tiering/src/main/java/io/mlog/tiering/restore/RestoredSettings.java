@@ -61,10 +61,14 @@ final class RestoredSettings {
                 && one.user().equals(other.user());
     }
 
-    /** The author of a dead-letter config is restored only with that config. */
+    /**
+     * The author of a dead-letter config is restored only with that config. The cluster's name is
+     * not restored, because the source may still be running.
+     */
     private static boolean isWanted(ConfigOwner owner, String name, MetadataImage target) {
         Optional<String> authored = DeadLetterConfigs.configOf(name);
-        return !target.configs(owner).containsKey(authored.orElse(name))
+        return !name.equals(ConfigOwner.CLUSTER_NAME)
+                && !target.configs(owner).containsKey(authored.orElse(name))
                 && (authored.isEmpty() || target.level() >= MetadataLevel.SAFEGUARDS);
     }
 

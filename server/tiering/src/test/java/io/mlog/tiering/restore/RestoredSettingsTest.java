@@ -117,4 +117,14 @@ class RestoredSettingsTest {
                                 ConfigOwner.group("g"),
                                 old));
     }
+
+    @Test
+    void aRestoredClusterDoesNotGetTheNameOfItsSource() {
+        var source =
+                Map.of(ConfigOwner.ALL_BROKERS, Map.of("cluster-name", "production", "a", "old"));
+
+        RestoredSettings.configs(source, cluster.image()).forEach(cluster::apply);
+
+        assertThat(cluster.image().configs(ConfigOwner.ALL_BROKERS)).containsOnlyKeys("a");
+    }
 }

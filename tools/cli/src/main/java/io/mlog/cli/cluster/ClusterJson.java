@@ -22,6 +22,7 @@ final class ClusterJson {
         raft.put("voters", cluster.raft().voters());
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("clusterId", cluster.clusterId());
+        cluster.clusterName().ifPresent(name -> object.put("clusterName", name));
         object.put("nodes", cluster.nodes().stream().map(ClusterJson::node).toList());
         object.put("raft", raft);
         backup.ifPresent(known -> {

@@ -38,7 +38,8 @@ final class ClusterText {
         }
         return "cluster %s   controller %s   term %d   voters %s\n\n%s\n%s\n%s"
                 .formatted(
-                        cluster.clusterId(),
+                        cluster.clusterId()
+                                + cluster.clusterName().map(name -> " (" + name + ")").orElse(""),
                         cluster.raft().leader().orElse("none"),
                         cluster.raft().term(),
                         String.join(",", cluster.raft().voters()),

@@ -18,6 +18,9 @@ public record ConfigOwner(Kind kind, String name) implements Comparable<ConfigOw
     /** What holds for each broker that has no value of its own. */
     public static final ConfigOwner ALL_BROKERS = new ConfigOwner(Kind.BROKER, "");
 
+    /** The config of {@link #ALL_BROKERS} that names the cluster. */
+    public static final String CLUSTER_NAME = "cluster-name";
+
     private static final Comparator<ConfigOwner> ORDER =
             Comparator.comparing(ConfigOwner::kind).thenComparing(ConfigOwner::name);
 
