@@ -194,7 +194,10 @@ public final class BrokerConfigs {
                     || owner.equals(ConfigOwner.broker(brokerId))) {
                 live.check(setting, text);
             }
-            return setting.is(Trait.STORED) ? canonical : text;
+            // An older broker could not read a number with a unit.
+            return setting.is(Trait.STORED) || setting.kind() instanceof ValueKind.WholeNumber
+                    ? canonical
+                    : text;
         } catch (ConfigRefusedException refused) {
             throw new MlogException(ErrorCode.INVALID_CONFIG, String.valueOf(refused.getMessage()));
         }

@@ -2,6 +2,7 @@ package io.mlog.config;
 
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.services.ConfigEntry;
+import io.mlog.services.text.Unit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -164,7 +165,9 @@ public final class KafkaBrokerConfigs {
             if (setting.name().endsWith("-ms") && !name.endsWith(".ms")) {
                 return inMs(text, name.endsWith(".hours") ? TimeUnit.HOURS : TimeUnit.MINUTES);
             }
-            if (text.equals(unlimited) && !text.isEmpty()) {
+            String plain =
+                    !unlimited.isEmpty() && Unit.isIn(text) ? setting.canonical(text, name) : text;
+            if (plain.equals(unlimited) && !text.isEmpty()) {
                 throw new ConfigRefusedException(
                         "%s '%s' is invalid: use %s for no limit"
                                 .formatted(name, text, kafkasUnlimited));
@@ -183,7 +186,7 @@ public final class KafkaBrokerConfigs {
         return startupNames().stream().filter(known -> known.name.equals(name)).findAny();
     }
 
-    /** A text that is not a number is left for the setting to reject. */
+    /** A text that is not a number is left for the setting to convert or reject. */
     private static String inMs(String text, TimeUnit unit) {
         try {
             return Long.toString(Math.max(-1, unit.toMillis(Long.parseLong(Quotes.without(text)))));

@@ -3,6 +3,7 @@ package io.mlog.config;
 import io.mlog.core.metadata.image.TopicConfig;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.services.text.Unit;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -67,15 +68,28 @@ public sealed interface ValueKind<T> {
         return text.contains("@") || text.contains("?") ? "(hidden)" : "'" + text + "'";
     }
 
-    /** A whole number between two bounds, both included. */
+    /** A whole number between two bounds, both included. A duration or size can have a unit. */
     record WholeNumber(long least, long most, String unit) implements ValueKind<Long> {
         @Override
         public Long parse(String text) {
-            long value = Long.parseLong(text);
+            long value = number(text);
             if (value < least || value > most) {
                 throw new IllegalArgumentException(text);
             }
             return value;
+        }
+
+        private long number(String text) {
+            try {
+                return Long.parseLong(text);
+            } catch (NumberFormatException notPlain) {
+                Unit known = Unit.of(unit).filter(_ -> Unit.isIn(text)).orElseThrow(() -> notPlain);
+                try {
+                    return known.parse(text);
+                } catch (IllegalArgumentException e) {
+                    throw new WrongValueException(String.valueOf(e.getMessage()));
+                }
+            }
         }
 
         @Override

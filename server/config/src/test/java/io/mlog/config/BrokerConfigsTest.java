@@ -11,6 +11,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.ConfigEntry;
+import io.mlog.services.text.Unit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,34 @@ class BrokerConfigsTest {
                 .collect(
                         Collectors.toMap(
                                 ConfigEntry::name, each -> each.value() + " " + each.source()));
+    }
+
+    @Test
+    void unitsAreNeitherStoredNorReturned() {
+        LiveConfig live = live("--segment-bytes=64MiB");
+        BrokerConfigs configs = new BrokerConfigs(7, live, LISTENERS);
+
+        assertThat(told(live)).containsEntry("log.segment.bytes", "67108864 BROKER");
+        assertThat(BrokerConfig.ofFlags("--delete-retention-ms=2d").settings().stored())
+                .containsEntry("delete-retention-ms", "172800000");
+        assertThat(configs.checked(ConfigOwner.ALL_BROKERS, "log.retention.ms", "1h"))
+                .isEqualTo("3600000");
+        refused(
+                configs,
+                "follower.replication.throttled.rate",
+                "0MB",
+                ErrorCode.INVALID_CONFIG,
+                "for no limit");
+        refused(configs, "segment-bytes", "1TB", ErrorCode.INVALID_CONFIG, "'1TB'");
+    }
+
+    @Test
+    void commandsDeriveTheUnitOfEverySettingFromItsName() {
+        for (Setting<?> setting : Settings.all()) {
+            assertThat(Unit.of(setting.name()))
+                    .as(setting.name())
+                    .isEqualTo(Unit.of(setting.kind().unit()));
+        }
     }
 
     @Test

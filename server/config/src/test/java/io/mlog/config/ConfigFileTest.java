@@ -99,8 +99,10 @@ final class ConfigFileTest {
     void kafkasNamesAreAlsoFlags() {
         assertThat(read("retention-ms=1", "--log.retention.hours", "2").of(Settings.RETENTION_MS))
                 .isEqualTo(7_200_000);
-        assertThatThrownBy(() -> read("", "--log.retention.hours=7d"))
-                .hasMessageContaining("'7d' (from the flag --log.retention.hours)");
+        assertThat(read("", "--log.retention.hours=7d").of(Settings.RETENTION_MS))
+                .isEqualTo(604_800_000);
+        assertThatThrownBy(() -> read("", "--log.retention.hours=7M"))
+                .hasMessageContaining("'7M' (from the flag --log.retention.hours)");
         assertThatThrownBy(() -> read("", "--log.dirs=/a,/b"))
                 .hasMessageContaining("write --data-dir=DIR");
     }

@@ -4,6 +4,7 @@ import io.mlog.model.Plural;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.services.text.Unit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +20,8 @@ final class ClusterCommands {
     static String changeSetting(Visit visit, Query query) {
         String name = query.text("name");
         Optional<String> value =
-                Optional.of(query.request().text().strip()).filter(text -> !text.isEmpty());
+                Optional.of(Unit.plain(name, query.request().text().strip()))
+                        .filter(text -> !text.isEmpty());
         visit.admin()
                 .alterConfigs(
                         new AlterConfigs.Request(

@@ -10,6 +10,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.RecordLine;
+import io.mlog.services.text.Unit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,6 @@ final class Commands {
                     }
                     configs.put(parts[0].strip(), parts[1].strip());
                 });
-        return configs;
+        return Unit.plain(configs);
     }
 }

@@ -5,6 +5,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.services.text.Unit;
 import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.List;
@@ -80,7 +81,7 @@ final class SecurityCommands {
 
     private static double limit(QuotaKey key, String text) {
         try {
-            return new BigDecimal(text.strip()).doubleValue();
+            return new BigDecimal(Unit.plain(key.kafkaName(), text.strip())).doubleValue();
         } catch (NumberFormatException e) {
             throw Query.refusal(
                     "invalid value '%s' for '%s': expected a number"

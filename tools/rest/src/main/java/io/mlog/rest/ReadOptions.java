@@ -3,14 +3,13 @@ package io.mlog.rest;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.RecordFilter;
+import io.mlog.services.text.Unit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The parameters of a request that reads a topic. */
 record ReadOptions(
@@ -23,8 +22,6 @@ record ReadOptions(
         RecordFilter filter) {
     static final int MAX_LIMIT = 10_000;
     static final Duration MAX_WAIT = Duration.ofSeconds(60);
-
-    private static final Pattern WAIT = Pattern.compile("(\\d{1,9})(ms|s|m)?");
 
     /** Where reading begins. */
     sealed interface From {
@@ -99,18 +96,16 @@ record ReadOptions(
     }
 
     static Duration maxWait(String text) {
-        Matcher parts = WAIT.matcher(text);
-        if (parts.matches()) {
-            long unitMs =
-                    switch (String.valueOf(parts.group(2))) {
-                        case "ms" -> 1;
-                        case "m" -> 60_000;
-                        default -> 1000;
-                    };
-            Duration wait = Duration.ofMillis(Long.parseLong(parts.group(1)) * unitMs);
+        try {
+            Duration wait =
+                    Duration.ofMillis(
+                            Unit.MILLISECONDS.parse(
+                                    text.matches("[-+\\d.\\s]+") ? text + "s" : text));
             if (wait.compareTo(MAX_WAIT) <= 0) {
                 return wait;
             }
+        } catch (IllegalArgumentException e) {
+            // The message below also states the range.
         }
         throw Query.invalid("wait", text, "a duration of at most 60 seconds, such as 30s or 500ms");
     }

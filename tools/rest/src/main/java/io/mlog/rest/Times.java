@@ -1,7 +1,7 @@
 package io.mlog.rest;
 
+import io.mlog.services.text.Unit;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -9,14 +9,10 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Reads the times of query parameters. A time without a zone is in UTC. */
 final class Times {
     static final String FORMS = "a time such as 2026-11-24T10:15:00Z, 2026-11-24 or -15m";
-
-    private static final Pattern SPAN =
-            Pattern.compile("-(?=.)(\\d{1,5}D)?(\\d{1,9}H)?(\\d{1,9}M)?(\\d{1,9}S)?");
 
     private Times() {}
 
@@ -25,18 +21,16 @@ final class Times {
         // The plus sign of a zone arrives as a space unless the client has encoded it.
         String time = text.toUpperCase(Locale.ROOT).replace(' ', '+');
         try {
-            Instant instant = SPAN.matcher(time).matches() ? now.minus(span(time)) : iso(time);
+            Instant instant =
+                    text.startsWith("-") && Unit.isIn(text)
+                            ? now.minusMillis(
+                                    Unit.MILLISECONDS.parse(
+                                            text.substring(1).toLowerCase(Locale.ROOT)))
+                            : iso(time);
             return Optional.of(Math.max(0, instant.toEpochMilli()));
-        } catch (DateTimeException | ArithmeticException e) {
+        } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    private static Duration span(String text) {
-        int clockStart = Math.max(1, text.indexOf('D') + 1);
-        String clock = text.substring(clockStart);
-        return Duration.parse(
-                "P" + text.substring(1, clockStart) + (clock.isEmpty() ? "" : "T" + clock));
     }
 
     private static Instant iso(String text) {

@@ -1,5 +1,6 @@
 package io.mlog.cli.access;
 
+import io.mlog.cli.terminal.ByteCount;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog quota set --user shop --producer-byte-rate 1000000",
+            "  mlog quota set --user shop --producer-byte-rate 1MB",
             "  mlog quota set --default-user --request-percentage 50"
         })
 final class SetQuotaCommand implements Callable<Integer> {
@@ -39,13 +40,15 @@ final class SetQuotaCommand implements Callable<Integer> {
     @Option(
             names = "--producer-byte-rate",
             paramLabel = "BYTES",
-            description = "Maximum bytes produced per second.")
+            converter = ByteCount.PerSecond.class,
+            description = "Maximum bytes produced per second, such as 5MB.")
     private Optional<Long> in = Optional.empty();
 
     @Option(
             names = "--consumer-byte-rate",
             paramLabel = "BYTES",
-            description = "Maximum bytes fetched per second.")
+            converter = ByteCount.PerSecond.class,
+            description = "Maximum bytes fetched per second, such as 5MB.")
     private Optional<Long> out = Optional.empty();
 
     @Option(

@@ -1,6 +1,8 @@
 package io.mlog.cli.bench;
 
+import io.mlog.cli.terminal.ByteCount;
 import io.mlog.cli.terminal.TimeSpan;
+import io.mlog.services.text.Unit;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -64,8 +66,9 @@ final class BenchOptions {
     @Option(
             names = "--size",
             paramLabel = "BYTES",
-            description = "Size of each record's value (default: 1000).")
-    private int size = 1000;
+            converter = ByteCount.class,
+            description = "Size of each record's value, such as 4KiB (default: 1000).")
+    private long size = 1000;
 
     @Option(
             names = "--duration",
@@ -77,7 +80,7 @@ final class BenchOptions {
     @Option(
             names = "--warmup",
             paramLabel = "TIME",
-            converter = TimeSpanOrZero.class,
+            converter = TimeSpan.OrZero.class,
             description = "Length of the load before the measurement, or 0 (default: 5s).")
     private Duration warmUp = Duration.ofSeconds(5);
 
@@ -119,16 +122,6 @@ final class BenchOptions {
         }
     }
 
-    /** Reads a span of time that may be zero. */
-    static final class TimeSpanOrZero implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            return text.strip().matches("(?i)0+ ?(ms|s|m|h|)")
-                    ? Duration.ZERO
-                    : new TimeSpan().convert(text);
-        }
-    }
-
     /** Reads Kafka's values of {@code acks}, and the words of {@code mlog produce}. */
     static final class AcksValue implements ITypeConverter<String> {
         @Override
@@ -154,10 +147,10 @@ final class BenchOptions {
         requireBetween("--consumers", consumers, 0, MAX_CONSUMERS);
         requireBetween("--partitions", partitions.orElse(1), 1, Integer.MAX_VALUE);
         requireBetween("--replication-factor", replicas.orElse((short) 1), 1, Short.MAX_VALUE);
-        return new Load(rate, size, warmUp, duration, consumers);
+        return new Load(rate, (int) size, warmUp, duration, consumers);
     }
 
-    private static void requireBetween(String option, int value, int least, int most) {
+    private static void requireBetween(String option, long value, int least, int most) {
         if (value < least || value > most) {
             throw new IllegalArgumentException(
                     "%s must be from %d to %d, but is %d".formatted(option, least, most, value));
@@ -171,7 +164,7 @@ final class BenchOptions {
 
     NewTopic newTopic(String name) {
         return new NewTopic(name, Optional.of(partitions.orElse(DEFAULT_PARTITIONS)), replicas)
-                .configs(configs);
+                .configs(Unit.plain(configs));
     }
 
     /** Whether an option was given that only applies to a new topic. */
@@ -185,7 +178,7 @@ final class BenchOptions {
         return Map.of(
                 "acks", acks,
                 "linger.ms", "1",
-                "max.request.size", Integer.toString(size + REQUEST_BYTES),
+                "max.request.size", Long.toString(size + REQUEST_BYTES),
                 "max.block.ms", timeoutMs,
                 "delivery.timeout.ms", timeoutMs);
     }

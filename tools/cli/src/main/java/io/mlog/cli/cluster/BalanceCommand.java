@@ -2,6 +2,7 @@ package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.services.text.JsonText;
@@ -41,7 +42,8 @@ final class BalanceCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = TimeSpan.Seconds.class,
             description =
                     "Show the progress for up to this long. Exit with 0 once the cluster is balanced, and with 1 otherwise.")
     private Optional<Integer> waitSeconds = Optional.empty();

@@ -7,6 +7,7 @@ import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
+import io.mlog.services.text.Unit;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,11 +34,11 @@ import picocli.CommandLine.Spec;
         footer = {
             "  mlog config",
             "  # Change a setting on all brokers:",
-            "  mlog config --set retention-ms=86400000",
+            "  mlog config --set retention-ms=7d",
             "  # Change a setting on one broker, then remove the override:",
             "  mlog config --set log-level=debug --node node-2",
             "  mlog config --set log-level= --node node-2",
-            "  mlog config --group billing --set consumer.session.timeout.ms=30000"
+            "  mlog config --group billing --set consumer.session.timeout.ms=45s"
         })
 public final class ConfigCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -127,8 +128,9 @@ public final class ConfigCommand implements Callable<Integer> {
 
     private void change(AdminClient admin) {
         Map<String, Optional<String>> wanted = new LinkedHashMap<>();
-        changes.forEach((name, value) ->
-                wanted.put(name, Optional.of(value).filter(text -> !text.isEmpty())));
+        Unit.plain(changes)
+                .forEach((name, value) ->
+                        wanted.put(name, Optional.of(value).filter(text -> !text.isEmpty())));
         AlterConfigs.Response changed =
                 admin.alterConfigs(new AlterConfigs.Request(whose.node, whose.group, wanted));
         String owner =

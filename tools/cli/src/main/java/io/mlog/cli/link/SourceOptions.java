@@ -2,15 +2,13 @@ package io.mlog.cli.link;
 
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
+import io.mlog.services.text.Unit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,8 +17,6 @@ import picocli.CommandLine.Spec;
 
 /** The options that define a link. */
 final class SourceOptions {
-    private static final Pattern RATE =
-            Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d+)?) ?(?:([kmg])(i?))?(?-i:B?)(?:/s)?");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
@@ -79,18 +75,17 @@ final class SourceOptions {
         if (limit.isEmpty()) {
             return OptionalLong.empty();
         }
-        Matcher rate = RATE.matcher(limit.get().equals("none") ? "0" : limit.get());
-        if (!rate.matches()) {
-            throw wrong(
-                    "--limit is '%s', but must be bytes per second such as 500000 or 50MB, or none"
-                            .formatted(limit.get()));
+        try {
+            long rate = limit.get().equals("none") ? 0 : Unit.BYTES_PER_SECOND.parse(limit.get());
+            if (rate >= 0) {
+                return OptionalLong.of(rate);
+            }
+        } catch (IllegalArgumentException e) {
+            // The message below also mentions none.
         }
-        int power =
-                rate.group(2) == null
-                        ? 0
-                        : 1 + "kmg".indexOf(rate.group(2).toLowerCase(Locale.ROOT));
-        double unit = Math.pow("i".equalsIgnoreCase(rate.group(3)) ? 1024 : 1000, power);
-        return OptionalLong.of((long) Math.ceil(Double.parseDouble(rate.group(1)) * unit));
+        throw wrong(
+                "--limit is '%s', but must be bytes per second such as 500000 or 50MB, or none"
+                        .formatted(limit.get()));
     }
 
     /** Reads {@code --source-config}. Call it once, because the file may be a pipe. */

@@ -1,7 +1,7 @@
 package io.mlog.cli.terminal;
 
+import io.mlog.services.text.Unit;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
@@ -9,8 +9,6 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -19,8 +17,6 @@ import picocli.CommandLine.TypeConversionException;
  * a missing time the start of the day, or a span before now such as {@code -15m} or {@code -1h30m}.
  */
 public final class PointInTime implements ITypeConverter<Instant> {
-    private static final Pattern SPAN =
-            Pattern.compile("-(?:(\\d{1,9})d)?(?:(\\d{1,9})h)?(?:(\\d{1,9})m)?(?:(\\d{1,9})s)?");
 
     private final InstantSource clock;
     private final ZoneId zone;
@@ -37,17 +33,15 @@ public final class PointInTime implements ITypeConverter<Instant> {
 
     @Override
     public Instant convert(String text) {
-        Matcher span = SPAN.matcher(text.toLowerCase(Locale.ROOT));
-        if (text.length() > 1 && span.matches()) {
-            return clock.instant()
-                    .minus(Duration.ofDays(part(span, 1)))
-                    .minus(Duration.ofHours(part(span, 2)))
-                    .minus(Duration.ofMinutes(part(span, 3)))
-                    .minus(Duration.ofSeconds(part(span, 4)));
-        }
         try {
+            if (text.startsWith("-") && Unit.isIn(text)) {
+                return clock.instant()
+                        .minusMillis(
+                                Unit.MILLISECONDS.parse(
+                                        text.substring(1).toLowerCase(Locale.ROOT)));
+            }
             return iso(text.toUpperCase(Locale.ROOT));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException | IllegalArgumentException e) {
             throw new TypeConversionException(
                     "'"
                             + text
@@ -66,10 +60,5 @@ public final class PointInTime implements ITypeConverter<Instant> {
         return hasZone
                 ? OffsetDateTime.parse(text).toInstant()
                 : LocalDateTime.parse(text).atZone(zone).toInstant();
-    }
-
-    private static long part(Matcher span, int group) {
-        String digits = span.group(group);
-        return digits == null ? 0 : Long.parseLong(digits);
     }
 }

@@ -1,42 +1,50 @@
 package io.mlog.cli.terminal;
 
-import java.math.BigDecimal;
+import io.mlog.services.text.Unit;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a span of time: a number of seconds, or with the unit ms, s, m or h. */
+/** Reads a span of time: a number of seconds, or a duration with a {@link Unit}. */
 public final class TimeSpan implements ITypeConverter<Duration> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?) ?(ms|s|m|h|)");
-    private static final Map<String, Integer> MS =
-            Map.of("ms", 1, "", 1000, "s", 1000, "m", 60_000, "h", 3_600_000);
 
     /** For the command line library. */
     public TimeSpan() {}
 
     @Override
     public Duration convert(String text) {
-        Matcher parts = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
-        if (parts.matches()) {
-            long ms =
-                    new BigDecimal(parts.group(1))
-                            .multiply(BigDecimal.valueOf(MS.getOrDefault(parts.group(2), 1)))
-                            .longValue();
-            if (ms > 0 && ms <= Integer.MAX_VALUE) {
-                return Duration.ofMillis(ms);
-            }
-        }
-        throw new TypeConversionException(
-                "'"
-                        + text
-                        + "' is not a valid duration: use seconds, or a number followed by ms, s, m or h, up to 24 days");
+        return read(text, 1);
     }
 
-    /** Reads a span as whole seconds, rounded up. A plain number can be 0, for no wait. */
+    private static Duration read(String text, long leastMs) {
+        // No wait lasts months, so M means minutes here. A fraction of a millisecond is dropped.
+        String typed = text.strip().toLowerCase(Locale.ROOT).replaceFirst("\\.\\d+ ?ms$", "ms");
+        try {
+            long ms = Unit.MILLISECONDS.parse(typed.matches("[\\d.]+") ? typed + "s" : typed);
+            if (ms >= leastMs && ms <= Integer.MAX_VALUE && !typed.startsWith("+")) {
+                return Duration.ofMillis(ms);
+            }
+        } catch (IllegalArgumentException e) {
+            // The message below also states the range.
+        }
+        throw new TypeConversionException(
+                "'%s' is not a valid duration: use seconds, or a number followed by ms, s, m, h or d, up to 24 days"
+                        .formatted(text));
+    }
+
+    /** Reads a span that may be zero. */
+    public static final class OrZero implements ITypeConverter<Duration> {
+        /** For the command line library. */
+        public OrZero() {}
+
+        @Override
+        public Duration convert(String text) {
+            return read(text, 0);
+        }
+    }
+
+    /** Reads a span as whole seconds, rounded up. It can be 0, for no wait. */
     public static final class Seconds implements ITypeConverter<Integer> {
         /** For the command line library. */
         public Seconds() {}
@@ -46,7 +54,7 @@ public final class TimeSpan implements ITypeConverter<Duration> {
             try {
                 return Integer.valueOf(text);
             } catch (NumberFormatException withUnit) {
-                return (int) new TimeSpan().convert(text).plusMillis(999).toSeconds();
+                return (int) read(text, 0).plusMillis(999).toSeconds();
             }
         }
     }

@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.AlterTopic;
+import io.mlog.services.text.Unit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog topic alter orders --config retention.ms=86400000",
+            "  mlog topic alter orders --config retention.ms=7d",
             "  mlog topic alter orders --partitions 12",
             "  # Reset a config to its default:",
             "  mlog topic alter orders --config retention.ms="
@@ -56,8 +57,9 @@ final class AlterTopicCommand implements Callable<Integer> {
                     spec.commandLine(), "nothing to alter: give --config or --partitions");
         }
         Map<String, Optional<String>> changes = new LinkedHashMap<>();
-        configs.forEach((config, value) ->
-                changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
+        Unit.plain(configs)
+                .forEach((config, value) ->
+                        changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             AlterTopic.Response altered =
                     admin.alterTopic(

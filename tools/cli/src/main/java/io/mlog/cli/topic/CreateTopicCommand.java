@@ -6,6 +6,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.CreateTopic;
+import io.mlog.services.text.Unit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  mlog topic create orders",
             "  mlog topic create orders --partitions 6 --replication-factor 3 --if-not-exists",
-            "  mlog topic create orders --config retention.ms=86400000"
+            "  mlog topic create orders --config retention.ms=7d"
         })
 final class CreateTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -51,7 +52,7 @@ final class CreateTopicCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "NAME=VALUE",
-            description = "Topic config, such as retention.ms=86400000. Can be repeated.")
+            description = "Topic config, such as retention.ms=7d. Can be repeated.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
@@ -66,7 +67,10 @@ final class CreateTopicCommand implements Callable<Integer> {
             CreateTopic.Response created =
                     admin.createTopic(
                             new CreateTopic.Request(
-                                    name, number(replicas), number(partitions), configs));
+                                    name,
+                                    number(replicas),
+                                    number(partitions),
+                                    Unit.plain(configs)));
             output.tell(
                     TopicText.created(created),
                     "topic",

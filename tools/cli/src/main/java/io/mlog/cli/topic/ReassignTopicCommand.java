@@ -3,6 +3,7 @@ package io.mlog.cli.topic;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
+import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.ListReassignments;
@@ -58,7 +59,8 @@ final class ReassignTopicCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = TimeSpan.Seconds.class,
             description = "Wait up to this long for the reassignment to complete.")
     private Optional<Integer> waitSeconds = Optional.empty();
 

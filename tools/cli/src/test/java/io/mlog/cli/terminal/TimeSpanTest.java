@@ -12,7 +12,16 @@ import picocli.CommandLine.TypeConversionException;
 
 final class TimeSpanTest {
     @ParameterizedTest
-    @CsvSource({"5, 5000", "0.5, 500", "5s, 5000", "200ms, 200", "2m, 120000", "1 h, 3600000"})
+    @CsvSource({
+        "5, 5000",
+        "0.5, 500",
+        "5s, 5000",
+        "200ms, 200",
+        "2m, 120000",
+        "1 h, 3600000",
+        "2M, 120000",
+        "1d, 86400000"
+    })
     void aNumberIsSecondsUnlessItHasAnotherUnit(String text, long ms) {
         assertThat(new TimeSpan().convert(text)).hasMillis(ms);
     }
@@ -37,10 +46,10 @@ final class TimeSpanTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "soon", "-5", "0", "5d", "1e9", "999999999h"})
+    @ValueSource(strings = {"", "soon", "-5", "0", "25d", "1h30", "1e9", "999999999h"})
     void whatIsNoTimeIsRefusedWithTheFormsThatAre(String text) {
         assertThatThrownBy(() -> new TimeSpan().convert(text))
                 .isInstanceOf(TypeConversionException.class)
-                .hasMessageContainingAll("'" + text + "'", "ms, s, m or h");
+                .hasMessageContainingAll("'" + text + "'", "ms, s, m, h or d");
     }
 }

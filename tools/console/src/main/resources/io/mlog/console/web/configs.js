@@ -30,10 +30,16 @@ function Value({ name, value }) {
   return readable ? html`<span class="whole">${readable}</span> <code class="quiet wide">${value}</code>` : html`<code>${value}</code>`;
 }
 
+function unitHint(name) {
+  if (/[.-](ms|minutes)$/.test(name)) return 'Units: ms, s, m (minutes), h, d or w, such as 7d.';
+  return /[.-]bytes(-per-second)?$/.test(name) && 'Units: KB, MB, GB, TB, KiB, MiB, GiB or TiB, such as 1GiB.';
+}
+
 /** The field for a new value, with that value in units. */
 const ValueField = ({ name, field }) => html`
   <${Field} label="Value (leave empty for the default)" ...${field} />
-  <p class="quiet" aria-live="polite">${inUnits(name, field.value.trim())}</p>`;
+  <p class="quiet" aria-live="polite">${inUnits(name, field.value.trim())}</p>
+  ${unitHint(name) && html`<p class="quiet">${unitHint(name)}</p>`}`;
 
 function ChangeConfig({ topic, config, onClose }) {
   const [{ value }, field] = useForm({ value: config.value ?? '' });

@@ -39,8 +39,9 @@ function SetQuota({ quota, onClose }) {
         <div class="fields"><${Field} label="User" ...${field('user')} /><${Field} label="Client ID" ...${field('clientId')} /></div>
         <p class="quiet">Name a user, a client ID or both. ${DEFAULT} stands for each one that has no quota of its own.</p>`}
       <div class="fields">${LIMITS.map(([name, , label]) => html`
-        <${Field} label=${label} type="number" min="0" step="any" placeholder="unlimited" ...${field(name)} />`)}
+        <${Field} label=${label} placeholder="unlimited" ...${field(name)} />`)}
       </div>
+      <p class="quiet">A byte rate can have a unit, such as 5MB or 512KiB.</p>
     <//>`;
 }
 

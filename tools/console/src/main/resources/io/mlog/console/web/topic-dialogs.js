@@ -21,7 +21,7 @@ export function CreateTopic({ onClose }) {
       </div>
       <label>
         <span>Topic configs, one per line</span>
-        <textarea rows="2" placeholder="retention.ms=86400000" ...${field('configs')} />
+        <textarea rows="2" placeholder="retention.ms=7d" ...${field('configs')} />
       </label>
     <//>`;
 }
