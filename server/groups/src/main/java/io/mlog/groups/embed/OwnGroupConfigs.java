@@ -7,6 +7,12 @@ import org.apache.kafka.common.config.ConfigDef;
 /** The group configs that Kafka does not have. They need metadata version 11. */
 public final class OwnGroupConfigs {
     public static final String DEAD_LETTER_WAIT = "errors.deadletterqueue.wait.enable";
+    public static final String RETRY_BACKOFF = "share.retry.backoff.ms";
+    public static final String RETRY_BACKOFF_MAX = "share.retry.backoff.max.ms";
+    public static final String DELIVERY_DELAY = "share.delivery.delay.ms";
+    public static final int DEFAULT_RETRY_BACKOFF_MAX_MS = 300_000;
+
+    private static final int DAY_MS = 86_400_000;
 
     static final ConfigDef DEFINITIONS =
             new ConfigDef()
@@ -15,7 +21,28 @@ public final class OwnGroupConfigs {
                             ConfigDef.Type.BOOLEAN,
                             false,
                             ConfigDef.Importance.MEDIUM,
-                            "Whether records wait, instead of being discarded, while the dead-letter topic is missing or rejects them.");
+                            "Whether records wait, instead of being discarded, while the dead-letter topic is missing or rejects them.")
+                    .define(
+                            RETRY_BACKOFF,
+                            ConfigDef.Type.INT,
+                            0,
+                            ConfigDef.Range.between(0, DAY_MS),
+                            ConfigDef.Importance.MEDIUM,
+                            "Time that a record waits after its first failed delivery. It doubles with each further failure.")
+                    .define(
+                            RETRY_BACKOFF_MAX,
+                            ConfigDef.Type.INT,
+                            DEFAULT_RETRY_BACKOFF_MAX_MS,
+                            ConfigDef.Range.between(1, DAY_MS),
+                            ConfigDef.Importance.MEDIUM,
+                            "Longest retry backoff. If it is not set, it is at least the first backoff.")
+                    .define(
+                            DELIVERY_DELAY,
+                            ConfigDef.Type.INT,
+                            0,
+                            ConfigDef.Range.between(0, 7 * DAY_MS),
+                            ConfigDef.Importance.MEDIUM,
+                            "Time from a record's timestamp to its first delivery.");
 
     private OwnGroupConfigs() {}
 
