@@ -5,6 +5,8 @@ export JAVA_HOME := $(shell NEED_JAVAC=1 bin/find-jdk 2>/dev/null)
 # Maven's own libraries use what newer JDKs warn about; it lives too briefly for the optimising compiler.
 export MAVEN_OPTS := $(MAVEN_OPTS) -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
 MVN := mvn -B -ntp
+# A developer's selected context must not redirect any target.
+export MLOG_CONTEXT := none
 ADDRS ?= $(MLOG_ADDRS)
 CLUSTER_ADDRS ?= 127.0.0.1:9094 127.0.0.1:9097 127.0.0.1:9100
 COMPOSE := docker compose -f infra/compose.yaml

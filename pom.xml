@@ -328,6 +328,8 @@
           <forkedProcessTimeoutInSeconds>840</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
+          <!-- A developer's selected context must not redirect the commands in tests. -->
+          <environmentVariables><MLOG_CONTEXT>none</MLOG_CONTEXT></environmentVariables>
           <systemPropertyVariables>
             <mlog.root>${maven.multiModuleProjectDirectory}</mlog.root>
           </systemPropertyVariables>

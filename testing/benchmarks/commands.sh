@@ -17,7 +17,7 @@ for ((tries = 0; tries < 300; tries++)); do
   sleep 0.1
 done
 [ -n "$MLOG_ADDRS" ] || { echo "commands.sh: the broker did not start:" >&2; cat "$scratch/log" >&2; exit 1; }
-export MLOG_ADDRS
+export MLOG_ADDRS MLOG_CONTEXT=none
 "$root/bin/mlog" topic create --topic one >/dev/null
 
 TIMEFORMAT='%U %S'

@@ -164,6 +164,11 @@ public final class ClientSettings {
         return overlaid(found);
     }
 
+    /** Returns the value of {@code addrs}, if it is set. */
+    public Optional<String> addresses() {
+        return find("addrs").map(SettingValue::text);
+    }
+
     /** Returns these settings with the given {@code addrs}, unless they have their own. */
     public ClientSettings withDefaultAddresses(String addresses) {
         return values.containsKey("addrs") ? this : with(Map.of("addrs", addresses));

@@ -24,6 +24,7 @@ final class Variables {
                     "MLOG_HEAP",
                     "MLOG_AOT",
                     "MLOG_ADDRS",
+                    "MLOG_CONTEXT",
                     "MLOG_TIMEOUT",
                     "MLOG_HOME",
                     "MLOG_ADDRESS_FILE",

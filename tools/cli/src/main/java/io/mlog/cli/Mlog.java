@@ -7,6 +7,7 @@ import io.mlog.cli.bench.BenchCommand;
 import io.mlog.cli.cluster.ClusterCommand;
 import io.mlog.cli.cluster.ConfigCommand;
 import io.mlog.cli.completion.CompletionCommand;
+import io.mlog.cli.context.ContextCommand;
 import io.mlog.cli.files.DumpCommand;
 import io.mlog.cli.files.VerifyCommand;
 import io.mlog.cli.group.GroupCommand;
@@ -76,6 +77,7 @@ public final class Mlog {
                     GroupCommand.tree(),
                     TransactionCommand.tree(),
                     SchemaCommand.tree(),
+                    ContextCommand.tree(),
                     ClusterCommand.tree(),
                     CommandTree.of(ConfigCommand.class),
                     RemoteCommand.tree(),

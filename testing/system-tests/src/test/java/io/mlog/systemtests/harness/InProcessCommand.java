@@ -39,7 +39,7 @@ record InProcessCommand(List<String> words) {
             Set.of("-", "/dev/stdin", "--type", "recover");
 
     private static final Set<String> HARMLESS_VARIABLES =
-            Set.of("MLOG_JAVA_HOME", "MLOG_REQUIRE_TOOLS");
+            Set.of("MLOG_JAVA_HOME", "MLOG_REQUIRE_TOOLS", "MLOG_CONTEXT");
 
     /** Empty if the launch needs its own environment, standard streams or process. */
     static Optional<InProcessCommand> of(Launch launch) {

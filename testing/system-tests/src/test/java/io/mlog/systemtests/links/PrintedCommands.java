@@ -66,6 +66,7 @@ final class PrintedCommands {
     private static String comparable(String output) {
         return output.replaceAll("(?m)^mlog: .*\n", "")
                 .replaceAll("cluster [\\w-]{22}", "cluster ID")
+                .replaceAll("Cluster: \\S+ at \\S+", "Cluster: NAME at ADDRESS")
                 .replaceAll("[\\d.]+ [kKMGT]i?B", "SIZE")
                 .replaceAll("(?m)^ +", "")
                 .replaceAll(" +", " ");

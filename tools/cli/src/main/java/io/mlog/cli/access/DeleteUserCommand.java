@@ -1,5 +1,6 @@
 package io.mlog.cli.access;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
@@ -26,6 +27,7 @@ final class DeleteUserCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(
             arity = "0..1",
@@ -44,6 +46,10 @@ final class DeleteUserCommand implements Callable<Integer> {
     public Integer call() {
         String user = Names.required(spec, "user", argument, option);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect, admin, "This deletes user %s.".formatted(user))) {
+                return 1;
+            }
             admin.deleteUser(user);
         }
         output.tell("deleted user " + Printable.of(user), "user", user, "deleted", true);

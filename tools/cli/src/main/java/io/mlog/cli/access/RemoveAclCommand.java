@@ -1,11 +1,13 @@
 package io.mlog.cli.access;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,6 +29,7 @@ final class RemoveAclCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private RuleOptions rules = new RuleOptions();
 
     @Override
@@ -43,6 +46,12 @@ final class RemoveAclCommand implements Callable<Integer> {
                         ErrorCode.RESOURCE_NOT_FOUND,
                         "the ACL '%s' does not exist, so nothing was removed: run 'mlog acl list' to see the ACLs"
                                 .formatted(named.getFirst()));
+            }
+            if (!confirmation.askIfInteractive(
+                    connect,
+                    admin,
+                    "This removes %s.".formatted(Plural.of(present.size(), "ACL")))) {
+                return 1;
             }
             admin.alterAcls(List.of(), present);
             AclForms.tell("removed", present, spec, output);

@@ -99,6 +99,12 @@ public final class BenchCommand implements Callable<Integer> {
     private Clients clients() throws IOException {
         Map<String, String> user = options.userProperties(connect.commandConfig());
         Map<String, String> common = KafkaSettings.of(connect.settings(), timeout());
+        if (connect.context().isPresent()
+                && user.keySet().stream().anyMatch(name -> name.startsWith("bootstrap."))) {
+            throw new IllegalArgumentException(
+                    "a property cannot change the addresses of context '%s': use -b instead"
+                            .formatted(connect.context().get()));
+        }
         return new Clients(
                 merged(common, Map.of(), user),
                 merged(common, options.producerProperties(timeout()), user),

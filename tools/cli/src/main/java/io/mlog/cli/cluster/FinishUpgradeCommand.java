@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
@@ -30,12 +31,17 @@ public final class FinishUpgradeCommand implements Callable<Integer> {
 
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
     public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             List<DescribeCluster.Node> nodes = admin.describeCluster().nodes();
             int version = commonVersion(nodes);
+            if (!confirmation.askIfInteractive(
+                    connect, admin, "After this, the brokers cannot be rolled back.")) {
+                return 1;
+            }
             set(admin, Optional.empty(), Optional.of(Integer.toString(version)));
             nodes.forEach(node -> set(admin, Optional.of(node.id()), Optional.empty()));
             output.tell(

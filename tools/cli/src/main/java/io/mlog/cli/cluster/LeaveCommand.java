@@ -1,6 +1,7 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -49,6 +50,7 @@ final class LeaveCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(
             arity = "0..1",
@@ -112,6 +114,11 @@ final class LeaveCommand implements Callable<Integer> {
             boolean known =
                     admin.describeCluster().nodes().stream()
                             .anyMatch(each -> each.id().equals(node));
+            if (known
+                    && !confirmation.askIfInteractive(
+                            connect, admin, "This permanently decommissions %s.".formatted(node))) {
+                return 1;
+            }
             while (true) {
                 LeaveCluster.Response progress = admin.leave(node, fewerReplicas);
                 String now = Printable.of(text(progress, known));

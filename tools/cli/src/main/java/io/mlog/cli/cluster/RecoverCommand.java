@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cluster.raft.files.QuorumRecovery;
 import io.mlog.core.metadata.RecoveryPlan;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,10 +46,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The surviving broker's data directory.")
     private Path directory = Path.of("");
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--keep",
@@ -90,7 +89,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     "nothing was changed, because a recovery needs metadata version %d: install this release on all surviving brokers, and add --finish-upgrade"
                             .formatted(MetadataLevel.SAFEGUARDS));
         }
-        if (!yes && !Confirmation.ask(spec.commandLine().getErr(), this::say)) {
+        if (!confirmation.ask(recovery.before().clusterId() + " in " + directory)) {
             return 1;
         }
         say(

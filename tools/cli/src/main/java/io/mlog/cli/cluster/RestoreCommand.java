@@ -1,6 +1,7 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
@@ -8,7 +9,6 @@ import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -64,10 +64,7 @@ final class RestoreCommand implements Callable<Integer> {
                             + " nothing. The exit code is 1 if objects are missing.")
     private boolean dryRun;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--take-over",
@@ -103,7 +100,7 @@ final class RestoreCommand implements Callable<Integer> {
     private final Set<String> warned = new HashSet<>();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws InterruptedException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             RestoreCluster.Response plan = admin.restore(request(from, true, OptionalLong.empty()));
             while (dryRun && plan.unchecked() > 0 && plan.phase() == Phase.PLANNED) {
@@ -125,7 +122,7 @@ final class RestoreCommand implements Callable<Integer> {
                     plan.phase() == Phase.PLANNED
                             || plan.phase() == Phase.CREATING
                             || (takeOver && !plan.takenOver());
-            if (changes && !yes && !confirmed()) {
+            if (changes && !confirmation.ask(connect, admin)) {
                 return 1;
             }
             return follow(admin, plan);
@@ -141,10 +138,6 @@ final class RestoreCommand implements Callable<Integer> {
     private RestoreCluster.Request request(String url, boolean onlyPlan, OptionalLong backup) {
         return new RestoreCluster.Request(
                 url, onlyPlan, backup, takeOver, withoutUsers, withoutRecords);
-    }
-
-    private boolean confirmed() throws IOException {
-        return Confirmation.ask(spec.commandLine().getErr(), this::say);
     }
 
     private int follow(AdminClient admin, RestoreCluster.Response plan)

@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
 final class AcceptLossCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private GroupOption group = new GroupOption();
 
     @Option(
@@ -34,6 +36,13 @@ final class AcceptLossCommand implements Callable<Integer> {
     public Integer call() {
         String name = group.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (unreadable
+                    && !confirmation.askIfInteractive(
+                            connect,
+                            admin,
+                            "Group %s will not receive its unreadable records.".formatted(name))) {
+                return 1;
+            }
             boolean found = admin.inspect().acceptLoss(name, unreadable);
             String done =
                     unreadable

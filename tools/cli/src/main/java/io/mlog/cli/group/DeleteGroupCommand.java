@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
 final class DeleteGroupCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private GroupOption group = new GroupOption();
 
     @Option(names = "--if-exists", description = "Succeed if the group does not exist.")
@@ -34,6 +36,10 @@ final class DeleteGroupCommand implements Callable<Integer> {
     public Integer call() {
         String name = group.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect, admin, "This deletes group %s and its offsets.".formatted(name))) {
+                return 1;
+            }
             admin.deleteGroup(name);
             output.tell("deleted " + Printable.of(name), "group", name, "deleted", true);
         } catch (MlogException e) {

@@ -1,21 +1,15 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.cluster.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** What the commands that change a link's definition have in common. */
 final class ChangeOptions {
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec command = CommandSpec.create();
 
     @Parameters(paramLabel = "LINK", description = "Name of the link.")
     String name = "";
@@ -41,17 +35,16 @@ final class ChangeOptions {
     }
 
     /**
-     * Shows the changes of a dry run, asks unless {@code yes}, and then sends the real request.
+     * Shows the changes of a dry run, asks for confirmation, and then sends the real request.
      *
      * @param request takes whether it is a dry run
      */
     int confirmAndRun(
             OutputOption output,
-            boolean yes,
+            BooleanSupplier confirmed,
             Function<Boolean, List<String>> request,
             String nothing,
-            String done)
-            throws IOException {
+            String done) {
         List<String> changes = request.apply(true);
         output.tell(
                 changes.isEmpty() ? nothing : LinkText.lines(changes),
@@ -62,18 +55,11 @@ final class ChangeOptions {
         if (dryRun || changes.isEmpty()) {
             return 0;
         }
-        if (!yes && !confirmed()) {
+        if (!confirmed.getAsBoolean()) {
             return 1;
         }
         boolean changed = !request.apply(false).isEmpty();
         output.tell(changed ? done : nothing, "link", name, "changed", changed);
         return 0;
-    }
-
-    boolean confirmed() throws IOException {
-        PrintWriter err = command.commandLine().getErr();
-        boolean agreed = Confirmation.ask(err, line -> err.println("mlog: " + line));
-        err.flush();
-        return agreed;
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
@@ -10,7 +11,6 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.protocol.CreateLink;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Prints the migration report, and creates a link. */
 @Command(
@@ -41,13 +40,10 @@ final class CreateCommand implements Callable<Integer> {
     @Mixin private ChangeOptions link = new ChangeOptions();
     @Mixin private SourceOptions source = new SourceOptions();
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         Optional<ClientSettings> settings = source.settings();
         Map<String, String> properties = SourceOptions.properties(settings, connect.connection());
         List<String> from = source.from.isEmpty() ? addressesIn(settings) : source.from;
@@ -81,7 +77,7 @@ final class CreateCommand implements Callable<Integer> {
                         false);
                 return 0;
             }
-            if (report.unenforcedAcls() && !yes && !link.confirmed()) {
+            if (report.unenforcedAcls() && !confirmation.ask(connect, admin)) {
                 return 1;
             }
             admin.links().create(request.apply(false, report.unenforcedAcls()));

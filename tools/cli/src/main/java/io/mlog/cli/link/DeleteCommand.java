@@ -1,10 +1,10 @@
 package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.DeleteLink;
-import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,10 +25,7 @@ final class DeleteCommand implements Callable<Integer> {
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private ChangeOptions link = new ChangeOptions();
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--delete-topics",
@@ -36,11 +33,11 @@ final class DeleteCommand implements Callable<Integer> {
     private boolean deleteTopics;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             return link.confirmAndRun(
                     output,
-                    yes,
+                    () -> confirmation.ask(connect, admin),
                     dryRun ->
                             admin.links()
                                     .delete(

@@ -1,10 +1,10 @@
 package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.RecopyLink;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -27,10 +27,7 @@ final class RecopyCommand implements Callable<Integer> {
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private ChangeOptions link = new ChangeOptions();
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topics",
@@ -39,11 +36,11 @@ final class RecopyCommand implements Callable<Integer> {
     private List<String> topics = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             return link.confirmAndRun(
                     output,
-                    yes,
+                    () -> confirmation.ask(connect, admin),
                     dryRun ->
                             admin.links()
                                     .recopy(

@@ -1,12 +1,11 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.cluster.Confirmation;
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Links;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.SwitchLink.Action;
@@ -58,10 +57,7 @@ abstract class SwitchCommand implements Callable<Integer> {
             description = "How long each step may wait without progress (default: 60s).")
     private Duration timeout = Duration.ofMinutes(1);
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(names = "--dry-run", description = "Show the plan, but change nothing.")
     private boolean dryRun;
@@ -87,7 +83,7 @@ abstract class SwitchCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         Request request = request();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Links links = admin.links();
+
             if (request.action() == Action.ABORT) {
                 output.tell(
                         request.kind() == Kind.CUTOVER
@@ -98,9 +94,9 @@ abstract class SwitchCommand implements Callable<Integer> {
                                                 : "and fences them on the source."),
                         "abort",
                         request.kind().toString());
-                return dryRun ? 0 : execute(links, request, Phase.ABORTED);
+                return dryRun ? 0 : execute(admin, request, Phase.ABORTED);
             }
-            Response plan = links.planSwitch(request);
+            Response plan = admin.links().planSwitch(request);
             print(plan);
             if (!plan.blockers().isEmpty()) {
                 plan.blockers().forEach(this::say);
@@ -109,7 +105,7 @@ abstract class SwitchCommand implements Callable<Integer> {
             }
             return dryRun || plan.topics().isEmpty()
                     ? 0
-                    : execute(links, request.with(Action.START, plan.topics()), Phase.DONE);
+                    : execute(admin, request.with(Action.START, plan.topics()), Phase.DONE);
         }
     }
 
@@ -138,14 +134,14 @@ abstract class SwitchCommand implements Callable<Integer> {
                 plan.blockers());
     }
 
-    private int execute(Links links, Request request, Phase expected) throws IOException {
-        if (!yes && !Confirmation.ask(spec.commandLine().getErr(), this::say)) {
+    private int execute(AdminClient admin, Request request, Phase expected) {
+        if (!confirmation.ask(connect, admin)) {
             return 1;
         }
         printedAtNanos = System.nanoTime();
         Response result;
         try {
-            result = links.runSwitch(request, this::follow);
+            result = admin.links().runSwitch(request, this::follow);
         } catch (MlogException failure) {
             if (failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
                 say(

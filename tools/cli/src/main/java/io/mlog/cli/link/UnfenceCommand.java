@@ -1,12 +1,10 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.cluster.Confirmation;
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.UnfenceTopics;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Removes the fence that another cluster's cutover has set in this cluster. */
 @Command(
@@ -31,7 +27,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link unfence --dry-run", "  mlog link unfence orders"})
 final class UnfenceCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
@@ -40,17 +36,13 @@ final class UnfenceCommand implements Callable<Integer> {
             description = "Names of the topics (default: all fenced topics).")
     private List<String> topics = new ArrayList<>();
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(names = "--dry-run", description = "List the fenced topics, but change nothing.")
     private boolean dryRun;
 
     @Override
-    public Integer call() throws IOException {
-        PrintWriter err = spec.commandLine().getErr();
+    public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             // A misspelled name must not be reported as a topic without a fence.
             topics.forEach(admin::describeTopic);
@@ -76,7 +68,7 @@ final class UnfenceCommand implements Callable<Integer> {
             if (dryRun) {
                 return 0;
             }
-            if (!yes && !Confirmation.ask(err, reason -> err.println("mlog: " + reason))) {
+            if (!confirmation.ask(connect, admin)) {
                 return 1;
             }
             List<String> names = List.copyOf(fences.keySet());

@@ -1,18 +1,14 @@
 package io.mlog.cli.remote;
 
-import io.mlog.cli.cluster.Confirmation;
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lets a cluster continue on a remote store that it cannot confirm. */
 @Command(
@@ -28,21 +24,17 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {"  mlog remote adopt --dry-run", "  mlog remote adopt"})
 final class AdoptCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(names = "--dry-run", description = "Show what would be given up, but change nothing.")
     private boolean dryRun;
 
     @Override
-    public Integer call() throws IOException {
-        PrintWriter err = spec.commandLine().getErr();
+    public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             List<String> losses = admin.adoptStore(true);
             output.tell(
@@ -54,8 +46,7 @@ final class AdoptCommand implements Callable<Integer> {
             if (dryRun) {
                 return 0;
             }
-            if (!yes && !Confirmation.ask(err, line -> err.println("mlog: " + line))) {
-                err.flush();
+            if (!confirmation.ask(connect, admin)) {
                 return 1;
             }
             admin.adoptStore(false);

@@ -1,14 +1,16 @@
 package io.mlog.cli.remote;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Releases another cluster's claim on objects in the remote store. */
 @Command(
@@ -32,20 +34,20 @@ final class ReleaseCommand implements Callable<Integer> {
             description = "A restored cluster, or a cluster that this one has taken over.")
     private String cluster = "";
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Confirm that the other cluster may lose records.")
-    private boolean yes;
+    @Mixin private Confirmation confirmation = new Confirmation();
+    @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
-        if (!yes) {
-            throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
-                    "nothing was changed: add --yes to confirm that cluster %s may lose records"
-                            .formatted(cluster));
-        }
+        spec.commandLine()
+                .getErr()
+                .println(
+                        "mlog: after the release, cluster %s may lose records"
+                                .formatted(Printable.of(cluster)));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.ask(connect, admin)) {
+                return 1;
+            }
             admin.releaseClaim(cluster);
         }
         output.tell("released cluster " + cluster, "cluster", cluster);

@@ -1,5 +1,6 @@
 package io.mlog.cli.schema;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -34,6 +35,7 @@ final class DeleteSchemaCommand implements Callable<Integer> {
     @Mixin HelpOption help = new HelpOption();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(paramLabel = "SUBJECT", description = SchemaCommand.SUBJECT)
     private String subject = "";
@@ -59,7 +61,20 @@ final class DeleteSchemaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Integer> deleted = delete();
+        List<Integer> deleted;
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect,
+                    admin,
+                    "This %sdeletes %s of subject %s."
+                            .formatted(
+                                    permanent ? "permanently " : "soft-",
+                                    version.map(one -> "version " + one).orElse("all versions"),
+                                    subject))) {
+                return 1;
+            }
+            deleted = delete(admin);
+        }
         String name = Printable.of(subject);
         String sentence =
                 deleted.isEmpty()
@@ -87,8 +102,8 @@ final class DeleteSchemaCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<Integer> delete() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+    private List<Integer> delete(AdminClient admin) {
+        try {
             Registry registry = new Registry(admin.schemas());
             return version.map(one -> List.of(registry.delete(subject, one, permanent)))
                     .orElseGet(() -> registry.delete(subject, permanent));

@@ -31,8 +31,18 @@ public class BrokerOptions {
             converter = Address.class,
             description =
                     "Brokers to connect to first. The default port is 9094. Default: MLOG_ADDRS,"
-                            + " then the client configuration file, then 127.0.0.1:9094.")
+                            + " then the client configuration file or the context, then 127.0.0.1:9094.")
     private List<HostPort> addrs = new ArrayList<>();
+
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            description =
+                    "Cluster to use, or none. Default: MLOG_CONTEXT, then the context that 'mlog context use' has selected.")
+    private Optional<String> contextFlag = Optional.empty();
+
+    /** Resolved with the connection, because another shell can change the selection. */
+    private Optional<String> context = Optional.empty();
 
     @ArgGroup(validate = false)
     private LoginOptions login = new LoginOptions();
@@ -47,7 +57,8 @@ public class BrokerOptions {
     public ConnectionConfig connection() {
         if (connection.isEmpty()) {
             try {
-                connection = Optional.of(configure(login.builder(addresses())).build());
+                context = resolveContext();
+                connection = Optional.of(configure(login.builder(addresses(), context)).build());
             } catch (IllegalArgumentException e) {
                 throw refused(String.valueOf(e.getMessage()));
             }
@@ -63,7 +74,8 @@ public class BrokerOptions {
      */
     public Map<String, String> settings() {
         try {
-            ClientSettings given = login.settings(addresses());
+            context = resolveContext();
+            ClientSettings given = login.settings(addresses(), context);
             Map<String, String> settings = new HashMap<>(given.resolved());
             // The secrets replace their files, because a pipe can be read only once.
             Map<String, String> secrets = new HashMap<>(settings);
@@ -83,11 +95,40 @@ public class BrokerOptions {
         return login.commandConfig();
     }
 
+    /** The context that {@link #connection} or {@link #settings} has used. */
+    public Optional<String> context() {
+        return context;
+    }
+
+    /** The flags to store in a new context. Variables do not count. */
+    public Map<String, String> forContext() {
+        if (contextFlag.isPresent()) {
+            throw refused("a context cannot refer to another context: remove --context");
+        }
+        return login.forContext(addresses());
+    }
+
+    /** A context is used whole or not at all, so its credentials go only to its own addresses. */
+    private Optional<String> resolveContext() {
+        boolean namesCluster = !addrs.isEmpty() || login.namesConfigFile();
+        if (contextFlag.isEmpty()) {
+            return namesCluster ? Optional.empty() : new Contexts(System.getenv()).current();
+        }
+        if (contextFlag.get().equals(Contexts.NONE)) {
+            return Optional.empty();
+        }
+        if (namesCluster) {
+            throw refused(
+                    "--context cannot be combined with -b, --client-config, --command-config or --node-config: keep one");
+        }
+        return contextFlag;
+    }
+
     private String addresses() {
         return joined(addrs);
     }
 
-    private static String joined(List<HostPort> addresses) {
+    static String joined(List<HostPort> addresses) {
         return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 

@@ -2,7 +2,9 @@ package io.mlog.cli.terminal;
 
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -92,13 +94,16 @@ final class LoginOptions {
      * @param addresses those of the flag; empty without it
      * @throws IllegalArgumentException with the mistake
      */
-    ConnectionConfig.Builder builder(String addresses) {
+    ConnectionConfig.Builder builder(String addresses, Optional<String> context) {
         if (nodeConfig.isEmpty()) {
             if (!clientConfig.isEmpty() && !commandConfig.isEmpty()) {
                 throw new IllegalArgumentException(
                         "--client-config and --command-config cannot be combined: keep one");
             }
-            return settings(commandConfig.isEmpty() ? clientConfig : commandConfig, addresses)
+            return settings(
+                            commandConfig.isEmpty() ? clientConfig : commandConfig,
+                            addresses,
+                            context)
                     .builder();
         }
         Map<String, String> flags = flags(addresses);
@@ -115,21 +120,51 @@ final class LoginOptions {
     }
 
     /** The settings of a user's connection, without the {@link #commandConfig}. */
-    ClientSettings settings(String addresses) {
-        return settings(clientConfig, addresses);
+    ClientSettings settings(String addresses, Optional<String> context) {
+        return settings(clientConfig, addresses, context);
+    }
+
+    /** Whether an option names a file, which may have another cluster's addresses. */
+    boolean namesConfigFile() {
+        return !(clientConfig.isEmpty() && commandConfig.isEmpty() && nodeConfig.isEmpty());
+    }
+
+    /** The options that were given, with absolute paths. */
+    Map<String, String> forContext(String addresses) {
+        if (!nodeConfig.isEmpty() || (!clientConfig.isEmpty() && !commandConfig.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "a context takes either --client-config or --command-config, and no --node-config");
+        }
+        Map<String, String> given = new HashMap<>(flags(addresses));
+        given.put(Contexts.CLIENT_CONFIG, clientConfig + commandConfig);
+        given.values().removeIf(String::isEmpty);
+        given.replaceAll((name, value) ->
+                name.matches("tls-.*|.*-file|.*-config") ? permanentPath(name, value) : value);
+        return given;
+    }
+
+    private static String permanentPath(String option, String typed) {
+        Path file = Path.of(typed).toAbsolutePath();
+        if (!Files.isRegularFile(file)) {
+            throw new IllegalArgumentException(
+                    "--%s %s does not exist or is not a regular file".formatted(option, file));
+        }
+        return file.toString();
     }
 
     /** Prompts for a missing password. */
-    private ClientSettings settings(String file, String addresses) {
+    private ClientSettings settings(String file, String addresses, Optional<String> context) {
         if (!nodeConfig.isEmpty()) {
             throw new IllegalArgumentException(
                     "this command cannot authenticate as a broker: use --client-config or --login instead of --node-config");
         }
         Map<String, String> flags = flags(addresses);
         ClientSettings below =
-                file.isEmpty()
-                        ? ClientSettings.ofEnvironment(System.getenv())
-                        : ClientSettings.read(Path.of(file)).withVariables(System.getenv());
+                context.isPresent()
+                        ? new Contexts(System.getenv()).readWithVariables(context.get())
+                        : file.isEmpty()
+                                ? ClientSettings.ofEnvironment(System.getenv())
+                                : ClientSettings.read(Path.of(file)).withVariables(System.getenv());
         ClientSettings settings =
                 below.with(flags).withDefaultAddresses(AddressFile.read(isAnonymous(file, flags)));
         String typed =

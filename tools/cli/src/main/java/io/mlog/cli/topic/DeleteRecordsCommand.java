@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
 final class DeleteRecordsCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(
@@ -42,6 +44,13 @@ final class DeleteRecordsCommand implements Callable<Integer> {
     public Integer call() {
         String name = topic.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect,
+                    admin,
+                    "This permanently deletes the records of %s-%d below offset %d."
+                            .formatted(name, partition, beforeOffset))) {
+                return 1;
+            }
             long start = admin.deleteRecords(new TopicPartition(name, partition), beforeOffset);
             output.tell(
                     "%s-%d now starts at offset %d".formatted(name, partition, start),

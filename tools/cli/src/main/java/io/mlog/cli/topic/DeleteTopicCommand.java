@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Option;
 final class DeleteTopicCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(names = "--if-exists", description = "Succeed if the topic does not exist.")
@@ -33,6 +35,12 @@ final class DeleteTopicCommand implements Callable<Integer> {
     public Integer call() {
         String name = topic.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect,
+                    admin,
+                    "This permanently deletes topic %s and all its records.".formatted(name))) {
+                return 1;
+            }
             admin.deleteTopic(name);
             output.tell("deleted " + Printable.of(name), "topic", name, "deleted", true);
         } catch (MlogException e) {

@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
@@ -43,6 +44,7 @@ final class ElectTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(
             arity = "0..1",
@@ -96,6 +98,11 @@ final class ElectTopicCommand implements Callable<Integer> {
             }
             if (dryRun) {
                 return 0;
+            }
+            if (unclean
+                    && !confirmation.askIfInteractive(
+                            connect, admin, "An unclean election can lose acknowledged records.")) {
+                return 1;
             }
             response =
                     admin.electLeaders(

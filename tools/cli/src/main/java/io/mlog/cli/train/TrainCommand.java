@@ -1,6 +1,7 @@
 package io.mlog.cli.train;
 
 import io.mlog.cli.server.ServerCommand;
+import io.mlog.cli.terminal.Contexts;
 import io.mlog.model.HostPort;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
@@ -80,6 +81,7 @@ public final class TrainCommand implements Callable<Integer> {
         }
         ProcessBuilder training = new ProcessBuilder(program).inheritIO();
         training.environment().keySet().removeIf(name -> name.startsWith("MLOG_CLIENT_"));
+        training.environment().put("MLOG_CONTEXT", Contexts.NONE);
         training.environment().put("MLOG_ADDRS", broker.toString());
         Process process = training.start();
         try {

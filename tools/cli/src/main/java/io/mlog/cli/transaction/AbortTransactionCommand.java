@@ -1,5 +1,6 @@
 package io.mlog.cli.transaction;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
@@ -35,6 +36,7 @@ final class AbortTransactionCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(arity = "0..1", paramLabel = "ID", description = "Transactional id.")
     private Optional<String> argument = Optional.empty();
@@ -65,6 +67,10 @@ final class AbortTransactionCommand implements Callable<Integer> {
         Optional<String> id = Names.optional(spec, "id", argument, option);
         check(id);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect, admin, "This aborts the transaction and discards its records.")) {
+                return 1;
+            }
             if (id.isPresent()) {
                 admin.abortTransaction(id.get());
                 output.tell(

@@ -1,0 +1,96 @@
+package io.mlog.cli.terminal;
+
+import io.mlog.client.AdminClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.util.Objects;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The option {@code --yes}, and the question before a destructive change, which names the cluster.
+ */
+public final class Confirmation {
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    /**
+     * Whether to make the change that the caller has printed. Without a terminal, that requires
+     * {@code --yes}.
+     */
+    public boolean ask(BrokerOptions connect, AdminClient admin) {
+        return yes || ask(cluster(connect, admin));
+    }
+
+    /** The same for a command that has no connection to the cluster. */
+    public boolean ask(String cluster) {
+        if (yes) {
+            return true;
+        }
+        say("Cluster: " + cluster);
+        if (!Terminal.is(Terminal.Stream.IN)) {
+            say("mlog: nothing was changed: add --yes to confirm");
+            return false;
+        }
+        PrintWriter err = command.commandLine().getErr();
+        err.print("Continue? [y/N] ");
+        err.flush();
+        boolean agreed = readLine().strip().matches("(?i)y|yes");
+        if (!agreed) {
+            say("mlog: nothing was changed");
+        }
+        return agreed;
+    }
+
+    /**
+     * For the commands that scripts run without {@code --yes}. A script often inherits a terminal,
+     * so this asks only if the command was typed at a shell prompt, or if a context chose the
+     * cluster.
+     */
+    public boolean askIfInteractive(BrokerOptions connect, AdminClient admin, String consequence) {
+        if (yes
+                || !Terminal.is(Terminal.Stream.IN)
+                || !Terminal.is(Terminal.Stream.ERR)
+                || (connect.context().isEmpty() && !Terminal.isForegroundJob())) {
+            return true;
+        }
+        say(consequence);
+        return ask(connect, admin);
+    }
+
+    private static String cluster(BrokerOptions connect, AdminClient admin) {
+        return "%s at %s%s"
+                .formatted(
+                        admin.describeCluster().displayName(),
+                        BrokerOptions.joined(connect.connection().addresses()),
+                        connect.context().map(name -> " (context " + name + ")").orElse(""));
+    }
+
+    private static String readLine() {
+        try {
+            return Objects.requireNonNullElse(
+                    new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))
+                            .readLine(),
+                    "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void say(String line) {
+        command.commandLine().getOut().flush();
+        PrintWriter err = command.commandLine().getErr();
+        err.println(Printable.of(line));
+        err.flush();
+    }
+}
