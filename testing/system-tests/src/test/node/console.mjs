@@ -89,6 +89,15 @@ const firstTexts = (page, selector, texts) => page.waitForFunction(([all, expect
 export const firstRows = (page, table, ...texts) => firstTexts(page, `table[aria-label="${table}"] td:first-child`, texts);
 export const firstRecords = (page, ...values) => firstTexts(page, '.records summary.row > :last-child', values);
 
+/** The keys and the values or columns of the first records, row by row. */
+export const firstCells = (page, ...texts) => firstTexts(page, '.records summary.row > :nth-child(n + 3)', texts);
+export const highlights = (page, kind, ...texts) => firstTexts(page, `.record .json-${kind}`, texts);
+export const reload = page => page.reload();
+
+export async function noClipboardApi(page) {
+  assert.equal(await page.evaluate(() => 'clipboard' in navigator), false);
+}
+
 export async function countsOfRecords(page, expected) {
   const count = /\d (records?|match(es)?|offsets?)\b(?! per)/g;
   let found = null;

@@ -194,7 +194,13 @@ public final class Inspector {
      *     omitted
      */
     public SearchProgress searchOn(SearchProgress search, int maxCount, OptionalInt cutBytes) {
-        return search.step(nodes(), Math.min(maxCount, Search.MAX_COUNT), cutBytes);
+        return searchOn(search, maxCount, cutBytes, List.of());
+    }
+
+    /** Continues a search, and returns these fields of each match in {@link Search.Match#cells}. */
+    public SearchProgress searchOn(
+            SearchProgress search, int maxCount, OptionalInt cutBytes, List<String> columns) {
+        return search.step(nodes(), Math.min(maxCount, Search.MAX_COUNT), cutBytes, columns);
     }
 
     private <R extends RpcResponse> Map<String, R> byNode(RpcRequest<R> request) {

@@ -33,11 +33,19 @@ final class SearchMerge {
         }
     }
 
-    SearchMerge(Collection<Search.Response> responses, int maxCount, boolean oldestFirst) {
-        this.oldestFirst = oldestFirst;
+    SearchMerge(Collection<Search.Response> responses, Search.Request request) {
+        this.oldestFirst = request.oldestFirst();
+        if (request.extended()
+                && responses.stream()
+                        .anyMatch(each -> !each.extended() && !each.rest().isEmpty())) {
+            throw new MlogException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "a leader of this topic runs a release without filter expressions, formats"
+                            + " and columns: search without them, or upgrade all brokers");
+        }
         List<Answer> answers = new ArrayList<>();
         responses.forEach(response -> answers.add(claim(response)));
-        while (matches.size() < maxCount && !answers.isEmpty()) {
+        while (matches.size() < request.maxCount() && !answers.isEmpty()) {
             Answer next =
                     Collections.max(
                             answers,

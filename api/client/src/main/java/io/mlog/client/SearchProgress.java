@@ -163,16 +163,15 @@ public record SearchProgress(
         return new SearchProgress(topic, filter, List.of(), spans, late, missed);
     }
 
-    SearchProgress step(LiveNodes nodes, int maxCount, OptionalInt cutBytes) {
+    SearchProgress step(LiveNodes nodes, int maxCount, OptionalInt cutBytes, List<String> columns) {
         List<Search.Span> asked = spans.isEmpty() ? lateSpans : spans;
         Search.Request request =
-                new Search.Request(topic, filter, asked, maxCount, cutBytes, oldestFirst);
+                new Search.Request(topic, filter, asked, maxCount, cutBytes, oldestFirst, columns);
         SearchMerge merge =
-                new SearchMerge(
-                        done() ? List.of() : nodes.ask(request).values(), maxCount, oldestFirst);
+                new SearchMerge(done() ? List.of() : nodes.ask(request).values(), request);
         // A leader may have been busy, or have changed during the step.
         for (int attempt = 1; attempt < ATTEMPTS && !covers(merge, asked); attempt++) {
-            merge = new SearchMerge(nodes.ask(request).values(), maxCount, oldestFirst);
+            merge = new SearchMerge(nodes.ask(request).values(), request);
         }
         List<Search.Span> rest = new ArrayList<>();
         Map<Integer, String> givenUp = new HashMap<>();

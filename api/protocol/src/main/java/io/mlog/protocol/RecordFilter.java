@@ -3,6 +3,7 @@ package io.mlog.protocol;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -18,6 +19,9 @@ import java.util.function.Predicate;
  * @param beforeMs the latest timestamp, exclusive
  * @param decode whether keys and values that have a schema are compared as JSON, and are also
  *     returned decoded; only a broker can apply this
+ * @param where a filter expression, such as {@code total > 100 and not ship.city = Lyon}
+ * @param keyFormat how a search decodes keys: AUTO, RAW, INTEGER, FLOAT or UUID
+ * @param valueFormat how a search decodes values
  */
 public record RecordFilter(
         Optional<Bytes> key,
@@ -26,16 +30,43 @@ public record RecordFilter(
         Optional<String> field,
         OptionalLong sinceMs,
         OptionalLong beforeMs,
-        @OmitDefault boolean decode) {
+        @OmitDefault boolean decode,
+        @RejectNull Optional<String> where,
+        @OmitDefault("DataFormat.AUTO") DataFormat keyFormat,
+        @OmitDefault("DataFormat.AUTO") DataFormat valueFormat) {
     public RecordFilter {
         checkText("contains", contains);
         checkText("header", header);
         checkText("field", field);
+        checkText("where", where);
+        where.ifPresent(FilterParser::parse);
         Range.check("sinceMs", sinceMs.orElse(0), 0, Long.MAX_VALUE);
         Range.check("beforeMs", beforeMs.orElse(0), 0, Long.MAX_VALUE);
         Range.check(
                 sinceMs.orElse(0) <= beforeMs.orElse(Long.MAX_VALUE),
                 "the time 'since' is later than the time 'before': swap them");
+    }
+
+    /** Creates a filter without an expression and without formats. */
+    public RecordFilter(
+            Optional<Bytes> key,
+            Optional<String> contains,
+            Optional<String> header,
+            Optional<String> field,
+            OptionalLong sinceMs,
+            OptionalLong beforeMs,
+            boolean decode) {
+        this(
+                key,
+                contains,
+                header,
+                field,
+                sinceMs,
+                beforeMs,
+                decode,
+                Optional.empty(),
+                DataFormat.AUTO,
+                DataFormat.AUTO);
     }
 
     /** Creates a filter that compares the stored bytes. */
@@ -69,7 +100,51 @@ public record RecordFilter(
 
     /** Returns the same conditions for decoded records. */
     public RecordFilter decoding() {
-        return new RecordFilter(key, contains, header, field, sinceMs, beforeMs, true);
+        return new RecordFilter(
+                key,
+                contains,
+                header,
+                field,
+                sinceMs,
+                beforeMs,
+                true,
+                where,
+                keyFormat,
+                valueFormat);
+    }
+
+    /**
+     * Decodes a record in the formats of this filter.
+     *
+     * @param schemas decodes with schemas; it receives only the parts whose format is AUTO
+     */
+    public DecodedRecord decoded(
+            FetchedRecord record, Function<FetchedRecord, DecodedRecord> schemas) {
+        if (!hasFormats()) {
+            return bySchema(record, schemas);
+        }
+        FetchedRecord automatic =
+                new FetchedRecord(
+                        record.offset(),
+                        record.timestampMs(),
+                        keyFormat == DataFormat.AUTO ? record.key() : null,
+                        valueFormat == DataFormat.AUTO ? record.value() : null,
+                        record.headers());
+        DecodedRecord found = bySchema(automatic, schemas);
+        return new DecodedRecord(
+                keyFormat.decode(record.key(), found.key()),
+                valueFormat.decode(record.value(), found.value()));
+    }
+
+    private DecodedRecord bySchema(
+            FetchedRecord record, Function<FetchedRecord, DecodedRecord> schemas) {
+        return decode && DecodedRecord.mayHaveSchema(record)
+                ? schemas.apply(record)
+                : DecodedRecord.NONE;
+    }
+
+    boolean hasFormats() {
+        return keyFormat != DataFormat.AUTO || valueFormat != DataFormat.AUTO;
     }
 
     /**
@@ -99,7 +174,7 @@ public record RecordFilter(
         return RecordMatchers.of(this);
     }
 
-    private static void checkText(String name, Optional<String> text) {
+    static void checkText(String name, Optional<String> text) {
         int length = text.map(String::length).orElse(1);
         Range.check(
                 length >= 1 && length <= MAX_CHARS,

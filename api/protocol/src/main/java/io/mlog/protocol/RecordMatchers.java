@@ -17,7 +17,8 @@ final class RecordMatchers {
                         filter.key().map(RecordMatchers::key),
                         filter.header().map(RecordMatchers::header),
                         filter.contains().map(RecordMatchers::contains),
-                        filter.field().map(RecordMatchers::field))
+                        filter.field().map(RecordMatchers::field),
+                        filter.where().map(FilterParser::parse))
                 .flatMap(Optional::stream)
                 .reduce(
                         record ->
@@ -47,8 +48,15 @@ final class RecordMatchers {
     }
 
     private static Predicate<FetchedRecord> field(String wanted) {
-        FieldMatcher field = new FieldMatcher(wanted);
-        return record -> field.isIn(record.value());
+        String[] parts = wanted.split("=", 2);
+        JsonPath path = new JsonPath(parts[0]);
+        if (parts.length == 1) {
+            return record -> path.anyValue(record.value(), parser -> true);
+        }
+        JsonPath.Test equal =
+                parser ->
+                        parser.currentToken().isScalarValue() && parser.getText().equals(parts[1]);
+        return record -> path.anyElement(record.value(), equal);
     }
 
     private static boolean anyHeader(FetchedRecord record, Predicate<RecordHeader> test) {

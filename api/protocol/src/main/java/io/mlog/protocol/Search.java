@@ -8,6 +8,8 @@ import java.util.OptionalLong;
 /**
  * Runs one step of a search through the committed records of the partitions that the broker leads.
  * Send {@code rest} as the next {@code spans}, until every span is empty or has an {@code error}.
+ * If the request has {@code where}, formats or {@code columns}, a response without {@code extended}
+ * comes from an earlier release, which has ignored them.
  */
 public final class Search {
     /** The maximum number of records in a response. */
@@ -15,6 +17,9 @@ public final class Search {
 
     /** The maximum number of spans per request. */
     public static final int MAX_SPANS = 100_000;
+
+    /** The maximum number of columns per request. */
+    public static final int MAX_COLUMNS = 12;
 
     private Search() {}
 
@@ -27,6 +32,8 @@ public final class Search {
      * @param cutBytes if present, keys and values are truncated to this length and headers are
      *     omitted
      * @param oldestFirst whether to search each span from its start instead of its end
+     * @param columns up to {@link #MAX_COLUMNS} fields, named as in {@code where}, to return in
+     *     each match's {@code cells}
      */
     public record Request(
             String topic,
@@ -34,8 +41,20 @@ public final class Search {
             @Default List<Span> spans,
             @Default("50") int maxCount,
             @RejectNull OptionalInt cutBytes,
-            @OmitDefault boolean oldestFirst)
+            @OmitDefault boolean oldestFirst,
+            @OmitDefault List<String> columns)
             implements RpcRequest<Response> {
+        /** Searches without columns. */
+        public Request(
+                String topic,
+                RecordFilter filter,
+                List<Span> spans,
+                int maxCount,
+                OptionalInt cutBytes,
+                boolean oldestFirst) {
+            this(topic, filter, spans, maxCount, cutBytes, oldestFirst, List.of());
+        }
+
         /** Searches for the newest records first. */
         public Request(
                 String topic,
@@ -48,6 +67,11 @@ public final class Search {
 
         public Request {
             spans = List.copyOf(spans);
+            columns = List.copyOf(columns);
+            Range.check(
+                    columns.size() <= MAX_COLUMNS,
+                    "a search can have at most " + MAX_COLUMNS + " columns, not " + columns.size());
+            columns.forEach(column -> RecordFilter.checkText("columns", Optional.of(column)));
             Range.check("maxCount", maxCount, 1, MAX_COUNT);
             Range.check("cutBytes", cutBytes.orElse(0), 0, Integer.MAX_VALUE);
             Range.check(
@@ -56,6 +80,13 @@ public final class Search {
             Range.check(
                     spans.stream().map(Span::partition).distinct().count() == spans.size(),
                     "field 'spans' lists a partition twice");
+        }
+
+        /**
+         * Whether the request has an expression, formats or columns, which release 0.2.0 ignores.
+         */
+        public boolean extended() {
+            return filter.where().isPresent() || filter.hasFormats() || !columns.isEmpty();
         }
 
         @Override
@@ -70,12 +101,20 @@ public final class Search {
      * @param rest the unsearched part of each span that the broker leads; send these spans in the
      *     next step
      * @param oldestFirst the order that the broker used; earlier releases know only newest first
+     * @param extended confirms that the broker applied {@code where}, formats or {@code columns};
+     *     earlier releases ignore them
      */
     public record Response(
             @Default List<Match> matches,
             @Default List<Span> rest,
-            @OmitDefault boolean oldestFirst)
+            @OmitDefault boolean oldestFirst,
+            @OmitDefault boolean extended)
             implements RpcResponse {
+        /** Creates the response to a request that is not extended. */
+        public Response(List<Match> matches, List<Span> rest, boolean oldestFirst) {
+            this(matches, rest, oldestFirst, false);
+        }
+
         /** Creates a response with the newest records first. */
         public Response(List<Match> matches, List<Span> rest) {
             this(matches, rest, false);
@@ -123,15 +162,31 @@ public final class Search {
      *
      * @param keyBytes length of the whole key
      * @param valueBytes length of the whole value
-     * @param decoded present if the filter decodes and the record has a schema ID; with {@code
-     *     cutBytes}, its JSON is truncated to that many characters
+     * @param decoded present if a schema or a format of the filter applies to the record; with
+     *     {@code cutBytes}, its JSON is truncated to that many characters
+     * @param cells the beginning of each column's text; empty text if the record lacks the field
      */
     public record Match(
             int partition,
             FetchedRecord record,
             int keyBytes,
             int valueBytes,
-            @RejectNull Optional<DecodedRecord> decoded) {
+            @RejectNull Optional<DecodedRecord> decoded,
+            @OmitDefault List<String> cells) {
+        public Match {
+            cells = List.copyOf(cells);
+        }
+
+        /** Creates a match without columns. */
+        public Match(
+                int partition,
+                FetchedRecord record,
+                int keyBytes,
+                int valueBytes,
+                Optional<DecodedRecord> decoded) {
+            this(partition, record, keyBytes, valueBytes, decoded, List.of());
+        }
+
         /** Creates a match that is not decoded. */
         public Match(int partition, FetchedRecord record, int keyBytes, int valueBytes) {
             this(partition, record, keyBytes, valueBytes, Optional.empty());

@@ -19,8 +19,10 @@ final class JsonNamesTest {
     @Test
     void aFieldIsFoundAfterANameThatIsTooLongToRemember() {
         assertThat(
-                        new FieldMatcher("a=2")
-                                .isIn(Bytes.utf8("{\"" + "n".repeat(45_000) + "\":1,\"a\":2}")))
+                        new JsonPath("a")
+                                .anyValue(
+                                        Bytes.utf8("{\"" + "n".repeat(45_000) + "\":1,\"a\":2}"),
+                                        parser -> parser.getIntValue() == 2))
                 .isTrue();
     }
 

@@ -3,6 +3,7 @@ package io.mlog.inspection;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.RecordField;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.Search;
 import java.util.Arrays;
@@ -21,17 +22,18 @@ final class RecordTest {
     /** What the objects of a record or header weigh beside their bytes. */
     static final int OBJECT_BYTES = 128;
 
-    private static final long MAX_DECODING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Search.Request request;
     private final Predicate<FetchedRecord> matcher;
     private final Function<FetchedRecord, DecodedRecord> decoding;
+    private final List<RecordField> columns;
 
     /** Counts the bytes that one window of a scan has read or decoded. */
     static final class Work {
         final SearchPace pace;
         long bytes;
-        private long decodingNanos;
+        private long spentNanos;
 
         Work(SearchPace pace) {
             this.pace = pace;
@@ -42,7 +44,7 @@ final class RecordTest {
          * time too.
          */
         boolean isTooSlow() {
-            return decodingNanos > MAX_DECODING_NANOS;
+            return spentNanos > MAX_WINDOW_NANOS;
         }
     }
 
@@ -50,6 +52,7 @@ final class RecordTest {
         this.request = request;
         this.matcher = request.filter().matcher();
         this.decoding = decoding;
+        this.columns = request.columns().stream().map(RecordField::named).toList();
     }
 
     int maxCount() {
@@ -58,27 +61,33 @@ final class RecordTest {
 
     /** Returns null if the record does not match. */
     Search.@Nullable Match apply(int partition, FetchedRecord record, Work work) {
-        DecodedRecord decoded = DecodedRecord.NONE;
-        if (request.filter().decode() && DecodedRecord.mayHaveSchema(record)) {
-            long beganNanos = System.nanoTime();
-            decoded = decoding.apply(record);
-            work.decodingNanos += System.nanoTime() - beganNanos;
+        boolean mayBeSlow =
+                request.extended()
+                        || (request.filter().decode() && DecodedRecord.mayHaveSchema(record));
+        if (!mayBeSlow) {
+            return matcher.test(record) ? match(partition, record, DecodedRecord.NONE) : null;
         }
+        long beganNanos = System.nanoTime();
+        DecodedRecord decoded = request.filter().decoded(record, decoding);
         boolean plain = decoded.equals(DecodedRecord.NONE);
+        Search.Match match =
+                matcher.test(plain ? record : request.filter().compared(record, decoded))
+                        ? match(partition, record, decoded)
+                        : null;
+        work.spentNanos += System.nanoTime() - beganNanos;
         if (!plain) {
             // A few stored bytes may decode to megabytes.
             long decodedBytes = RecordConversion.sizeBytes(decoded);
             work.bytes += decodedBytes;
             work.pace.passed(decodedBytes);
         }
-        return matcher.test(plain ? record : request.filter().compared(record, decoded))
-                ? match(partition, record, decoded)
-                : null;
+        return match;
     }
 
     static long weight(Search.Match match) {
         return FetchedRecords.sizeBytes(match.record())
                 + match.decoded().map(RecordConversion::sizeBytes).orElse(0L)
+                + match.cells().stream().mapToLong(cell -> OBJECT_BYTES + 2L * cell.length()).sum()
                 + OBJECT_BYTES * (1L + match.record().headers().size());
     }
 
@@ -104,7 +113,12 @@ final class RecordTest {
                         .filter(each -> !each.equals(DecodedRecord.NONE))
                         .map(each ->
                                 RecordConversion.cut(
-                                        each, request.cutBytes().orElse(Integer.MAX_VALUE))));
+                                        each, request.cutBytes().orElse(Integer.MAX_VALUE))),
+                columns.isEmpty() ? List.of() : cells(decoded.applyTo(record)));
+    }
+
+    private List<String> cells(FetchedRecord record) {
+        return columns.stream().map(column -> column.preview(record)).toList();
     }
 
     private @Nullable Bytes copy(@Nullable Bytes bytes) {

@@ -84,7 +84,8 @@ final class SearchStep {
         return new Search.Response(
                 matches,
                 scans.stream().map(scan -> scan.state().rest()).toList(),
-                request.oldestFirst());
+                request.oldestFirst(),
+                request.extended());
     }
 
     private void begin() {

@@ -155,6 +155,7 @@ public final class MessageReference {
         return switch (expression) {
             case "List.of()" -> "[]";
             case "Map.of()", "RecordFilter.ALL" -> "{}";
+            case "DataFormat.AUTO" -> "\"AUTO\"";
             default ->
                     parts.length == 1
                             ? expression

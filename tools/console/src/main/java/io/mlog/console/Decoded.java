@@ -4,12 +4,13 @@ import io.mlog.console.registry.Unavailable;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.RecordFilter;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The decoding of a record for a page. A part is empty if it has no schema ID.
+ * The decoding of a record for a page. A part is empty if no schema or format applies.
  *
  * @param problem why no broker could be asked
  */
@@ -34,20 +35,35 @@ record Decoded(Optional<Part> key, Optional<Part> value, Optional<String> proble
     }
 
     /** Decodes a record. It does not fail, because the page can still show the bytes. */
-    static Decoded ask(Visit visit, String topic, FetchedRecord record, int maxChars) {
+    static Decoded ask(
+            Visit visit, String topic, FetchedRecord record, RecordFilter formats, int maxChars) {
         if (visit.memory().isExclusive() && DecodedRecord.mayHaveSchema(record)) {
-            return new Decoded(
-                    Optional.empty(),
-                    Optional.empty(),
+            return withoutSchemas(
+                    record,
+                    formats,
                     Optional.of("the record is too large to be decoded in the console"));
         }
         try {
-            return of(visit.admin().schemas().decode(topic, List.of(record)).getFirst(), maxChars);
+            return of(
+                    formats.decoded(
+                            record,
+                            parts ->
+                                    visit.admin()
+                                            .schemas()
+                                            .decode(topic, List.of(parts))
+                                            .getFirst()),
+                    maxChars);
         } catch (MlogException e) {
-            return new Decoded(
-                    Optional.empty(),
-                    Optional.empty(),
+            return withoutSchemas(
+                    record,
+                    formats,
                     Unavailable.isCauseOf(e) ? Optional.empty() : Optional.of(e.reason()));
         }
+    }
+
+    private static Decoded withoutSchemas(
+            FetchedRecord record, RecordFilter formats, Optional<String> problem) {
+        Decoded parts = of(formats.decoded(record, _ -> DecodedRecord.NONE), Integer.MAX_VALUE);
+        return new Decoded(parts.key, parts.value, problem);
     }
 }

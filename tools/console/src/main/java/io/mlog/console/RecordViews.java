@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DataFormat;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Records: searched, followed, and one by one. */
@@ -45,7 +47,8 @@ final class RecordViews {
             @Nullable Data key,
             @Nullable Data value,
             List<Header> headers,
-            Decoded decoded) {
+            Decoded decoded,
+            List<String> cells) {
         static Shown of(Visit visit, Search.Match match) {
             return of(
                     visit,
@@ -71,7 +74,8 @@ final class RecordViews {
                     record.headers().stream()
                             .map(each -> new Header(each.key(), Data.of(each.value())))
                             .toList(),
-                    decoded);
+                    decoded,
+                    match.cells());
         }
     }
 
@@ -83,7 +87,8 @@ final class RecordViews {
             OptionalLong atMs,
             boolean late,
             List<String> missed,
-            String cursor) {}
+            String cursor,
+            List<String> columns) {}
 
     static Volume volume(Visit visit, Query query) {
         return visit.inspect().volume(query.text("topic"), BARS);
@@ -102,8 +107,9 @@ final class RecordViews {
                                 query.optionalInt("max").orElse(PAGE),
                                 query.optional("whole").isPresent()
                                         ? OptionalInt.empty()
-                                        : LISTED_BYTES);
-        return step(visit, before, after, new Cursor(after.spans(), after.lateSpans()));
+                                        : LISTED_BYTES,
+                                columns(query));
+        return step(visit, query, before, after, new Cursor(after.spans(), after.lateSpans()));
     }
 
     /**
@@ -133,7 +139,8 @@ final class RecordViews {
         SearchProgress after =
                 before.done()
                         ? before
-                        : visit.inspect().searchOn(before, MAX_FOLLOWED, LISTED_BYTES);
+                        : visit.inspect()
+                                .searchOn(before, MAX_FOLLOWED, LISTED_BYTES, columns(query));
         Set<Integer> found =
                 after.matches().stream().map(Search.Match::partition).collect(Collectors.toSet());
         for (Search.Span span : fresh) {
@@ -144,7 +151,7 @@ final class RecordViews {
                         new Search.Span(span.partition(), 0, span.from(), OptionalLong.empty()));
             }
         }
-        return step(visit, before, after, new Cursor(List.copyOf(seen.values()), List.of()));
+        return step(visit, query, before, after, new Cursor(List.copyOf(seen.values()), List.of()));
     }
 
     /** The record at an offset, or the next committed one. */
@@ -171,7 +178,7 @@ final class RecordViews {
                                 record.headers()),
                         key == null ? 0 : key.length(),
                         value == null ? 0 : value.length()),
-                Decoded.ask(visit, query.text("topic"), record, SHOWN_BYTES));
+                Decoded.ask(visit, query.text("topic"), record, filter(query), SHOWN_BYTES));
     }
 
     static Bytes value(Visit visit, Query query) {
@@ -214,7 +221,7 @@ final class RecordViews {
     }
 
     private static Step step(
-            Visit visit, SearchProgress before, SearchProgress after, Cursor cursor) {
+            Visit visit, Query query, SearchProgress before, SearchProgress after, Cursor cursor) {
         Map<Integer, String> missed = new TreeMap<>(before.missed());
         missed.putAll(after.missed());
         List<String> told =
@@ -232,7 +239,15 @@ final class RecordViews {
                 after.atMs(),
                 after.spans().isEmpty(),
                 told,
-                cursor.text());
+                cursor.text(),
+                columns(query));
+    }
+
+    private static List<String> columns(Query query) {
+        return Stream.of(query.optional("columns").orElse("").split(","))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
     }
 
     private static RecordFilter filter(Query query) {
@@ -244,7 +259,14 @@ final class RecordViews {
                 query.optional("field"),
                 query.optionalLong("since"),
                 query.optionalLong("before"),
-                query.optional("raw").isEmpty());
+                query.optional("raw").isEmpty(),
+                query.optional("where").filter(text -> !text.isBlank()),
+                format(query, "keyFormat"),
+                format(query, "valueFormat"));
+    }
+
+    private static DataFormat format(Query query, String name) {
+        return query.flag(name) ? query.choice(name, DataFormat.values()) : DataFormat.AUTO;
     }
 
     private static Bytes hex(String key) {

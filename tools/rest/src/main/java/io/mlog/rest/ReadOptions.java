@@ -2,6 +2,7 @@ package io.mlog.rest;
 
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DataFormat;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.services.text.Unit;
 import java.time.Duration;
@@ -120,7 +121,10 @@ record ReadOptions(
                     query.text("field"),
                     time(query, "since", now),
                     time(query, "before", now),
-                    query.flag("decode"));
+                    query.flag("decode"),
+                    query.text("where"),
+                    DataFormat.AUTO,
+                    DataFormat.AUTO);
         } catch (MlogException e) {
             throw Problem.of(e);
         }

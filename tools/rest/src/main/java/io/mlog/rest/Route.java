@@ -11,7 +11,7 @@ enum Route {
     CONSUME(
             "GET",
             "/v1/topics/{topic}/records",
-            "from partition limit wait group decode key key-hex contains header field since before"),
+            "from partition limit wait group decode key key-hex contains header field where since before"),
     VALUE("GET", "/v1/topics/{topic}/partitions/{partition}/records/{offset}", ""),
     COMMIT("POST", "/v1/groups/{group}/offsets", ""),
     RECEIVE("POST", "/v1/groups/{group}/topics/{topic}/receive", "limit wait worker from decode"),

@@ -155,7 +155,7 @@ final class TopicReader {
                         Decoding.Sink sink =
                                 (i, decoded) -> {
                                     take(index, fetched.entries().get(i), decoded, out);
-                                    if (!filter.decode()) {
+                                    if (!filter.decode() && filter.where().isEmpty()) {
                                         return !out.isFull();
                                     }
                                     lease.grow(2L * out.sizeBytes());

@@ -43,6 +43,7 @@ class ReadOptionsTest {
         "wait=61s, at most 60 seconds",
         "decode=perhaps, true or false",
         "key-hex=0, hexadecimal",
+        "where=total, invalid filter at character 6",
         "contains=, between 1 and 4096",
         "before=yesterday, -15m",
         "since=-1h&before=-2h, swap"

@@ -166,12 +166,12 @@ class ConsoleTest {
                 .see("Search complete: 1 match")
                 .see("customer-4711");
         browser.fill("Contains", "")
+                .unfold("More filters")
                 .fill("JSON field", "order=12")
                 .press("Search")
                 .see("\"order\":12,")
                 .see("Search complete: 1 match");
         browser.fill("JSON field", "")
-                .unfold("More filters")
                 .fill("Header", "trace=ff")
                 .press("Search")
                 .see("\"order\":255,")
@@ -539,7 +539,8 @@ class ConsoleTest {
         runShownCommand();
 
         browser.press("Close").follow("Records").see("Porto");
-        browser.fill("JSON field", "ship.city=Lyon")
+        browser.unfold("More filters")
+                .fill("JSON field", "ship.city=Lyon")
                 .press("Search")
                 .see("Search complete: 1 match");
         assertThat(download("Download matches"))

@@ -16,19 +16,24 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DataFormat;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Search;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,11 +55,15 @@ import picocli.CommandLine.Spec;
         footer = {
             "  mlog search orders --key customer-17",
             "  mlog search orders --field ship.city=Lyon --since -2h",
+            "  mlog search orders --where 'total > 100 and not (city = Lyon or city = Graz)'",
+            "  mlog search orders --key-format integer --where 'key >= 17' --columns total,city",
             "  # Match a field of Avro, Protobuf or JSON Schema records:",
             "  mlog search orders --decode --field ship.city=Lyon",
             "  mlog search orders --contains refund --max 1000 --output json"
         })
 public final class SearchCommand implements Callable<Integer> {
+    private static final int SAMPLED_RECORDS = 50;
+
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private TopicOption topic = new TopicOption();
@@ -98,6 +107,15 @@ public final class SearchCommand implements Callable<Integer> {
                     "Match JSON values that have this field, optionally with this value. In an"
                             + " array, any element can match.")
     private Optional<String> field = Optional.empty();
+
+    @Option(
+            names = "--where",
+            paramLabel = "EXPRESSION",
+            description =
+                    "Match conditions that are combined with and, or, not and parentheses. A"
+                            + " condition has a JSON path, key, value or header.NAME, and one of"
+                            + " =, !=, <, <=, >, >=, contains and exists.")
+    private Optional<String> where = Optional.empty();
 
     @Option(
             names = "--since",
@@ -145,6 +163,28 @@ public final class SearchCommand implements Callable<Integer> {
                             + " JSON.")
     private boolean decode;
 
+    @Option(
+            names = "--key-format",
+            paramLabel = "FORMAT",
+            description =
+                    "Match and print keys as a binary integer, float or uuid. raw excludes them"
+                            + " from --decode (default: auto).")
+    private DataFormat keyFormat = DataFormat.AUTO;
+
+    @Option(
+            names = "--value-format",
+            paramLabel = "FORMAT",
+            description = "Like --key-format, for values.")
+    private DataFormat valueFormat = DataFormat.AUTO;
+
+    @Option(
+            names = "--columns",
+            paramLabel = "FIELD",
+            split = ",",
+            description =
+                    "Print up to 200 characters of each of these fields instead of the value.")
+    private List<String> columns = new ArrayList<>();
+
     @Override
     public Integer call() {
         if (max < 1) {
@@ -153,6 +193,10 @@ public final class SearchCommand implements Callable<Integer> {
         if (offset.orElse(0L) < 0) {
             throw refused("--offset must be at least 0, but is %d".formatted(offset.get()));
         }
+        if (!columns.isEmpty() && output == Output.JSON) {
+            throw refused("--columns cannot be combined with --output json");
+        }
+        columns = columns.stream().map(String::strip).filter(each -> !each.isEmpty()).toList();
         String name = topic.name();
         RecordFilter filter = filter();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
@@ -181,12 +225,19 @@ public final class SearchCommand implements Callable<Integer> {
         Map<Integer, String> missed = new TreeMap<>(search.missed());
         long all = search.left();
         long found = 0;
+        SearchProgress start = search;
+        boolean foundEncoded = false;
         while (!search.done() && found < max && !out.checkError()) {
             search =
                     inspector.searchOn(
                             search,
                             (int) Math.min(max - found, Search.MAX_COUNT),
-                            OptionalInt.empty());
+                            OptionalInt.empty(),
+                            columns);
+            foundEncoded |=
+                    search.matches().stream()
+                            .map(Search.Match::record)
+                            .anyMatch(DecodedRecord::mayHaveSchema);
             search.matches().forEach(match -> out.println(line(match, notices)));
             found += search.matches().size();
             missed.putAll(search.missed());
@@ -205,8 +256,48 @@ public final class SearchCommand implements Callable<Integer> {
                         ? end
                         : "%d of %s not searched: raise --max to continue"
                                 .formatted(search.left(), Plural.of(all, "offset")));
+        if (mayNeedDecoding(found, foundEncoded) && hasSchemas(inspector, start)) {
+            err.println(
+                    "this topic has records that are encoded with a schema: add --decode to search them");
+        }
         err.flush();
         return missed.isEmpty() ? 0 : 1;
+    }
+
+    /** A negated condition matches every encoded record, and its columns are empty. */
+    private boolean mayNeedDecoding(long found, boolean foundEncoded) {
+        return !decode
+                && (found == 0
+                        ? Stream.of(key, contains, field, where).anyMatch(Optional::isPresent)
+                        : foundEncoded && (where.isPresent() || !columns.isEmpty()));
+    }
+
+    /** Whether a record at either end of the searched range can be decoded with a schema. */
+    private static boolean hasSchemas(Inspector inspector, SearchProgress range) {
+        try {
+            return Stream.of(false, true)
+                    .map(oldest ->
+                            new SearchProgress(
+                                    range.topic(),
+                                    RecordFilter.ALL.decoding(),
+                                    List.of(),
+                                    range.spans(),
+                                    range.lateSpans(),
+                                    Map.of(),
+                                    oldest))
+                    .flatMap(sample ->
+                            inspector
+                                    .searchOn(sample, SAMPLED_RECORDS, OptionalInt.of(1))
+                                    .matches()
+                                    .stream())
+                    .flatMap(match -> match.decoded().stream())
+                    .flatMap(decoded ->
+                            Stream.concat(decoded.key().stream(), decoded.value().stream()))
+                    .anyMatch(part -> part.json().isPresent());
+        } catch (MlogException e) {
+            // The search has printed its result, which a missing hint does not change.
+            return false;
+        }
     }
 
     private RecordFilter filter() {
@@ -221,7 +312,10 @@ public final class SearchCommand implements Callable<Integer> {
                     field,
                     ms(since),
                     ms(before),
-                    decode);
+                    decode,
+                    where,
+                    keyFormat,
+                    valueFormat);
         } catch (MlogException e) {
             throw refused(e.reason());
         }
@@ -265,7 +359,16 @@ public final class SearchCommand implements Callable<Integer> {
                                     match.partition(),
                                     record.offset(),
                                     text(RecordForm.shown(decoded.key(), record.key())),
-                                    text(RecordForm.shown(decoded.value(), record.value())));
+                                    columns.isEmpty()
+                                            ? text(
+                                                    RecordForm.shown(
+                                                            decoded.value(), record.value()))
+                                            : match.cells().stream()
+                                                    .map(cell ->
+                                                            cell.isEmpty()
+                                                                    ? "-"
+                                                                    : Printable.of(cell))
+                                                    .collect(Collectors.joining("\t")));
         };
     }
 

@@ -17,7 +17,7 @@ const topicPath = name => `/topics/${encodeURIComponent(name)}`;
 export const parameters = () => Object.fromEntries(new URLSearchParams(location.search));
 export const here = changes => url(ownPath(), { ...parameters(), ...changes });
 export const topicUrl = name => url(topicPath(name));
-export const recordUrl = (topic, { partition, offset }) => url(`${topicPath(topic)}/record`, { partition, offset });
+export const recordUrl = (topic, { partition, offset }, view) => url(`${topicPath(topic)}/record`, { partition, offset, ...view });
 // Not in the path: a group may be called "..".
 export const groupUrl = name => url('/groups', { name });
 export const brokerUrl = name => url('/brokers', { name });

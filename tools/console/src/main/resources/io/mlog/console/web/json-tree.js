@@ -1,10 +1,21 @@
-// Large JSON as a tree that is unfolded on demand. Tokens are kept as text, so long numbers keep their digits.
+// Highlighted JSON, and large JSON as a tree that is unfolded on demand. Tokens are kept as text, so long numbers keep their digits.
 import { html, useMemo, useState } from './ui.js';
 import { number, plural } from './format.js';
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]]|[^\s{}[\],:"]+/g;
 const PAGE = 100;
 const SHOWN_CHARS = 2000;
+
+/** A string with the colon that makes it a name, a number, or a keyword. A string may be truncated. */
+const COLORED = /("[^"\\]*(?:\\.[^"\\]*)*"?:?|-?\d[\d.eE+-]*|true|false|null)/;
+
+function colorOf(token) {
+  if (!token.startsWith('"')) return 'json-literal';
+  return token.endsWith('":') ? 'json-name' : 'json-string';
+}
+
+/** JSON, or its beginning, as colored text. */
+export const highlighted = json => json.split(COLORED).map((piece, at) => (at % 2 ? html`<span class=${colorOf(piece)}>${piece}</span>` : piece));
 
 /** The text must be valid JSON. A node is `{key, text}`, or `{key, text, children}` for an object or array. */
 function parse(json) {
@@ -30,7 +41,7 @@ function Leaf({ label, text }) {
   const cut = !whole && text.length > SHOWN_CHARS;
   return html`
     <div>
-      ${label}${cut ? `${text.slice(0, SHOWN_CHARS)}… ` : text}
+      ${label}${highlighted(cut ? `${text.slice(0, SHOWN_CHARS)}… ` : text)}
       ${cut && html`<button onClick=${() => setWhole(true)}>Show all ${number(text.length)} characters</button>`}
     </div>`;
 }
@@ -42,7 +53,7 @@ function Branch({ label, node: { text, children }, unfolded }) {
   return html`
     <details open=${open} onToggle=${event => setOpen(event.currentTarget.open)}>
       <summary>${label}<span class="quiet">${summary}</span></summary>
-      ${open && children.slice(0, shown).map((child, at) => html`<${Node} node=${child} label="${child.key ?? at}: " />`)}
+      ${open && children.slice(0, shown).map((child, at) => html`<${Node} node=${child} label=${child.key ? highlighted(`${child.key}: `) : `${at}: `} />`)}
       ${open && shown < children.length && html`
         <div><button onClick=${() => setShown(shown + PAGE)}>Show ${Math.min(PAGE, children.length - shown)} more</button></div>`}
     </details>`;

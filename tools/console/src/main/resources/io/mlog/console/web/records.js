@@ -5,17 +5,20 @@ import { useAnswer } from './api.js';
 import { fromField, iso, number, plural, second, time, toField, zone } from './format.js';
 import { Choice, Field, Problem, Shell } from './parts.js';
 import { Preview, Record } from './record.js';
+import { ColumnChoice } from './record-columns.js';
+import { brokerFormats, FORMATS } from './record-formats.js';
 import { download, useSearch } from './search.js';
 import { mlog } from './shell.js';
 import { Volume } from './volume.js';
 
-const TEXTS = ['key', 'text', 'field', 'header', 'partition', 'offset', 'oldest'];
+const TEXTS = ['key', 'text', 'field', 'header', 'partition', 'offset', 'oldest', 'where', 'columns', 'keyFormat', 'valueFormat'];
 const TIMES = ['since', 'before', 'at'];
-const RARE = ['hex', 'raw', 'header', 'since', 'before'];
-const FILTERS = ['key', 'text', 'field', 'partition', 'offset', 'at', 'header', 'since', 'before'];
+const RARE = ['hex', 'raw', 'field', 'header', 'since', 'before'];
+const FILTERS = ['key', 'text', 'where', 'field', 'partition', 'offset', 'at', 'header', 'since', 'before'];
 
 /** The search that a URL describes. The time `at` which it starts is one end of its time range. */
 function searchOf({ at, ...query }) {
+  if (query.keyFormat === 'hex') query.hex = 1;
   if (query.follow) return { ...query, oldest: '', offset: '' };
   if (!at) return query;
   return query.oldest
@@ -35,7 +38,7 @@ export function Records({ topic, summary }) {
     ${charted
       ? html`<${Volume} topic=${topic} before=${query.before} onPick=${pick} />`
       : html`<p><button onClick=${() => setCharted(true)}>Show histogram</button></p>`}
-    <${SearchForm} query=${query} onAgain=${search.again} />
+    <${SearchForm} query=${query} records=${search.records} onAgain=${search.again} />
     <${Problem} of=${search.problem} />
     ${search.missed.length > 0 && html`<p class="finding warning">Not searched: ${search.missed.join('; ')}.</p>`}
     <div class="buttons progress">
@@ -45,10 +48,11 @@ export function Records({ topic, summary }) {
     </div>
     ${search.records.length > 0 && html`
       <div class="row heads wide" aria-hidden="true">
-        <span>Timestamp</span><span>Partition@offset</span><span>Key</span><span>Value</span>
+        <span>Timestamp</span><span>Partition@offset</span><span>Key</span>
+        ${(search.columns.length ? search.columns : ['Value']).map(name => html`<span title=${name}>${name}</span>`)}
       </div>`}
     <div class="records" onKeyDown=${moveFocus}>${search.records.map(record => html`
-      <${Row} key="${record.partition}@${record.offset}" topic=${topic} record=${record} />`)}
+      <${Row} key="${record.partition}@${record.offset}" query=${query} columns=${search.columns} record=${record} />`)}
     </div>
     ${search.left !== 0 && !query.follow && html`
       <p><button aria-disabled=${search.busy} onClick=${search.more}>Search ${query.oldest ? 'newer' : 'older'} records</button></p>`}`;
@@ -70,15 +74,37 @@ function progress(query, { records, passed, left, skipped, atMs, late, missed, b
 }
 
 /** With the registry off, the console searches the stored bytes, and `--decode` would fail. */
-function SearchCommand({ query: { topic, key, hex, raw, text: contains, field, header, partition, offset, oldest, since, before } }) {
+function SearchCommand({ query }) {
+  const { topic, key, hex, raw, text: contains, where, field, header, partition, offset, oldest, since, before, columns } = query;
+  const { keyFormat, valueFormat } = brokerFormats(query);
+  const view = { 'key-format': keyFormat, 'value-format': valueFormat, columns };
   const { data: registry, problem } = useAnswer('registry', {}, { once: true });
   const byKey = hex ? { 'key-hex': key?.replaceAll(' ', '') } : { key };
   const decode = !raw && registry?.enabled !== false;
   return (registry || problem) && html`
-    <${Shell}>${mlog('search', { topic, ...byKey, contains, field, header, partition, offset, 'oldest-first': Boolean(oldest), since: iso(since), before: iso(before), decode })}<//>`;
+    <${Shell}>${mlog('search', { topic, ...byKey, contains, where: where?.trim(), field, header, partition, offset, 'oldest-first': Boolean(oldest), since: iso(since), before: iso(before), ...view, decode })}<//>`;
 }
 
-function SearchForm({ query, onAgain }) {
+/** The fields of the search form that choose what the list shows. */
+function ViewFields({ query, records, onChange }) {
+  const [open, setOpen] = useState(false);
+  // The sample stays while the fields are open, although every choice starts the search again.
+  const sample = useRef();
+  sample.current = open ? sample.current ?? records.find(record => record.value) : undefined;
+  return html`
+    <details onToggle=${event => setOpen(event.target.open)}>
+      <summary>Columns and formats</summary>
+      <div class="fields">
+        <${Field} label="Columns" name="columns" placeholder="total, ship.city, header.trace" />
+        <${Choice} label="Key format" name="keyFormat" options=${FORMATS} onChange=${() => onChange()} />
+        <${Choice} label="Value format" name="valueFormat" options=${FORMATS} onChange=${() => onChange()} />
+      </div>
+      ${sample.current && html`
+        <${ColumnChoice} query=${query} sample=${sample.current} onChange=${names => onChange({ columns: names.join(',') })} />`}
+    </details>`;
+}
+
+function SearchForm({ query, records, onAgain }) {
   const form = useRef();
   // Showing the command starts the broker's schema registry, so it waits until it is visible.
   const [unfolded, setUnfolded] = useState(false);
@@ -91,10 +117,10 @@ function SearchForm({ query, onAgain }) {
     form.current.querySelector('details').open ||= RARE.some(name => typed[name]);
   }, [location.search, zone()]);
 
-  function show(follow) {
+  function show(follow, changes) {
     const typed = Object.fromEntries(new FormData(form.current));
     const times = TIMES.map(name => [name, follow ? '' : fromField(typed[name])]);
-    const address = here({ hex: '', raw: '', ...typed, ...Object.fromEntries(times), follow: follow ? 1 : '' });
+    const address = here({ hex: '', raw: '', ...typed, ...changes, ...Object.fromEntries(times), follow: follow ? 1 : '' });
     if (address === here()) onAgain();
     else go(address);
   }
@@ -109,7 +135,7 @@ function SearchForm({ query, onAgain }) {
       <div class="fields">
         <${Field} label="Key equals" name="key" />
         <${Field} label="Contains" name="text" />
-        <${Field} label="JSON field" name="field" placeholder="ship.city=Lyon" />
+        <${Field} label="Where" name="where" spellcheck=${false} placeholder="total > 100 and not ship.city = Lyon" />
         <div class="buttons">
           <button class="primary">Search</button>
           <button type="button" onClick=${() => show(!query.follow)}>${query.follow ? 'Stop following' : 'Follow'}</button>
@@ -122,8 +148,9 @@ function SearchForm({ query, onAgain }) {
         <${Field} label="Start at time" name="at" type="datetime-local" step="any" />
       </div>
       <details onToggle=${event => setUnfolded(event.target.open)}>
-        <summary>More filters: header, time range, binary key, raw bytes</summary>
+        <summary>More filters: JSON field, header, time range, binary key, raw bytes</summary>
         <div class="fields">
+          <${Field} label="JSON field" name="field" placeholder="ship.city=Lyon" />
           <${Field} label="Header" name="header" placeholder="name=value" />
           <${Field} label="Since" name="since" type="datetime-local" step="any" />
           <${Field} label="Before" name="before" type="datetime-local" step="any" />
@@ -132,6 +159,7 @@ function SearchForm({ query, onAgain }) {
         <label class="check"><input type="checkbox" name="raw" /> Match and show raw bytes, without decoding</label>
         ${unfolded && html`<${SearchCommand} query=${query} />`}
       </details>
+      <${ViewFields} query=${query} records=${records} onChange=${changes => show(query.follow, changes)} />
     </form>`;
 }
 
@@ -163,15 +191,17 @@ function moveFocus(event) {
   rows[rows.indexOf(event.target) + by]?.focus();
 }
 
-function Row({ topic, record: { partition, offset, timestampMs, key, value, decoded } }) {
+function Row({ query: { topic, keyFormat, valueFormat }, columns, record: { partition, offset, timestampMs, key, value, decoded, cells } }) {
   const [open, setOpen] = useState(false);
   return html`
     <details onToggle=${event => setOpen(event.currentTarget.open)}>
       <summary class="row">
         <span class="quiet">${time(timestampMs)}</span>
         <span class="quiet">${partition}@${offset}</span>
-        <span><${Preview} of=${key} decoded=${decoded.key} /></span>
-        <span><${Preview} of=${value} decoded=${decoded.value} /></span>
+        <span><${Preview} of=${key} decoded=${decoded.key} format=${keyFormat} /></span>
+        ${columns.length === 0 && html`<span><${Preview} of=${value} decoded=${decoded.value} format=${valueFormat} /></span>`}
+        ${columns.map((name, at) => html`
+          <span data-column=${name} title=${cells[at]} class=${cells[at] ? '' : 'quiet'}>${cells[at] || '–'}</span>`)}
       </summary>
       ${open && html`<${Record} topic=${topic} partition=${partition} offset=${offset} />`}
     </details>`;

@@ -3,20 +3,30 @@ import { useEffect, useRef, useState } from './ui.js';
 import { url } from './address.js';
 import { ask, pause, useChanges } from './api.js';
 import { recordLine } from './format.js';
+import { brokerFormats } from './record-formats.js';
 
 const PAGE = 50;
 const MOST_FOLLOWED = 200;
 const FOLLOW_MS = 500;
 const MOST_DOWNLOADED = 10_000;
 const MOST_DOWNLOADED_CHARS = 100e6;
-const BEGINNING = { records: [], missed: [], passed: 0, skipped: 0, cursor: '' };
+const BEGINNING = { records: [], columns: [], missed: [], passed: 0, skipped: 0, cursor: '' };
+
+/** Behind a load balancer, a step may reach a broker of an earlier release, which ignores parameters that it does not know. */
+async function askStep(name, query, options) {
+  const step = await ask(name, { ...query, ...brokerFormats(query) }, options);
+  if (!step.columns && (query.where || query.columns || query.keyFormat || query.valueFormat)) {
+    throw new Error('This broker runs a release without filter expressions, formats and columns. Search without them, or upgrade all brokers.');
+  }
+  return { columns: [], ...step };
+}
 
 /** Goes on until there is one more page of records, or nothing left. */
 async function search(query, from, signal, show) {
   const wanted = from.records.length + PAGE;
   let state = from;
   while (state.left !== 0 && state.records.length < wanted) {
-    const step = await ask('search', { ...query, max: wanted - state.records.length }, { body: state.cursor, signal });
+    const step = await askStep('search', { ...query, max: wanted - state.records.length }, { body: state.cursor, signal });
     state = {
       ...step,
       records: [...state.records, ...step.records],
@@ -32,7 +42,7 @@ async function follow(query, from, signal, show) {
   let state = from;
   for (;;) {
     try {
-      const step = await ask('follow', query, { body: state.cursor, signal });
+      const step = await askStep('follow', query, { body: state.cursor, signal });
       state = {
         ...step,
         records: [...step.records, ...state.records].slice(0, MOST_FOLLOWED),
@@ -82,7 +92,7 @@ export async function download(query, signal) {
   let missed = false;
   let step = BEGINNING;
   while (step.left !== 0 && lines.length < MOST_DOWNLOADED && chars < MOST_DOWNLOADED_CHARS) {
-    step = await ask('search', { ...query, whole: 1, max: MOST_DOWNLOADED - lines.length }, { body: step.cursor, signal });
+    step = await askStep('search', { ...query, columns: '', whole: 1, max: MOST_DOWNLOADED - lines.length }, { body: step.cursor, signal });
     missed ||= step.missed.length > 0;
     for (const record of step.records) {
       lines.push(`${recordLine(record)}\n`);
