@@ -236,10 +236,30 @@ public final class ShareConsumer implements AutoCloseable {
         } else {
             locks.forEach(held::remove);
         }
-        caller.await(send(locks, action).thenApply(done -> true));
+        caller.await(send(locks, action, OptionalInt.empty()).thenApply(done -> true));
     }
 
-    private CompletableFuture<Void> send(Collection<Lock> locks, ShareAcknowledge.Action action) {
+    /**
+     * Releases records with their own delay, which replaces the group's retry backoff. It fails
+     * like {@link #acknowledge}.
+     *
+     * @param delay how long the records wait for their next delivery; at most one day
+     */
+    public void release(Collection<SharedRecord> records, Duration delay) {
+        Limits.atLeast("delay", delay, Duration.ZERO);
+        Limits.atMost("delay", delay, Duration.ofMillis(ShareAcknowledge.MAX_DELAY_MS));
+        List<Lock> locks = records.stream().map(Lock::of).toList();
+        CompletableFuture<Void> sent =
+                send(
+                        locks,
+                        ShareAcknowledge.Action.RELEASE,
+                        OptionalInt.of((int) delay.toMillis()));
+        locks.forEach(held::remove);
+        caller.await(sent.thenApply(done -> true));
+    }
+
+    private CompletableFuture<Void> send(
+            Collection<Lock> locks, ShareAcknowledge.Action action, OptionalInt delayMs) {
         Map<Source, SortedSet<Long>> offsets = new HashMap<>();
         locks.forEach(lock ->
                 offsets.computeIfAbsent(lock.source, source -> new TreeSet<>()).add(lock.offset));
@@ -254,12 +274,12 @@ public final class ShareConsumer implements AutoCloseable {
                                                 source.partition.topic(),
                                                 source.partition.partition(),
                                                 Optional.of(source.topicId),
-                                                ranges(sorted, action)))));
+                                                ranges(sorted, action, delayMs)))));
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
     }
 
     private static List<ShareAcknowledge.Offsets> ranges(
-            SortedSet<Long> offsets, ShareAcknowledge.Action action) {
+            SortedSet<Long> offsets, ShareAcknowledge.Action action, OptionalInt delayMs) {
         List<ShareAcknowledge.Offsets> ranges = new ArrayList<>();
         long first = 0;
         for (long offset : offsets) {
@@ -267,7 +287,7 @@ public final class ShareConsumer implements AutoCloseable {
                 first = offset;
             }
             if (!offsets.contains(offset + 1)) {
-                ranges.add(new ShareAcknowledge.Offsets(first, offset, action));
+                ranges.add(new ShareAcknowledge.Offsets(first, offset, action, false, delayMs));
             }
         }
         return ranges;
@@ -286,7 +306,7 @@ public final class ShareConsumer implements AutoCloseable {
         try {
             // After a failure the locks expire, which has the same effect.
             CompletableFuture<Boolean> released =
-                    send(held.keySet(), ShareAcknowledge.Action.RELEASE)
+                    send(held.keySet(), ShareAcknowledge.Action.RELEASE, OptionalInt.empty())
                             .handle((done, failure) -> failure == null)
                             .completeOnTimeout(false, RELEASE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             released.join();

@@ -59,6 +59,7 @@ public enum FindingCause {
 
     // Share groups
     RECORD_FAILING,
+    NO_RETRY_BACKOFF,
     WINDOW_FULL,
     DEAD_LETTER_TOPIC,
     DEAD_LETTERS_BLOCKED,

@@ -41,13 +41,13 @@ public final class DescribeDeliveries {
             String topic, int partition, Optional<Deliveries> deliveries, Optional<String> error) {}
 
     /**
-     * The group's progress. The three totals count from the time at which the leader loaded the
-     * partition for the group.
+     * The group's progress. The totals count from the time at which the leader loaded the partition
+     * for the group.
      *
      * @param startOffset all records before it are finished: accepted, rejected or given up
      * @param backlog offsets below the high watermark that are not finished
      * @param inFlight records that members hold now
-     * @param awaitingRedelivery records that were delivered and are available again
+     * @param awaitingRedelivery records that were delivered and will be delivered again
      * @param awaitingDeadLetter records that are being written to the dead-letter topic
      * @param full whether no new record is delivered until the one at the start offset is finished
      * @param deliveryLimit the group's {@code share.delivery.count.limit}
@@ -56,6 +56,10 @@ public final class DescribeDeliveries {
      * @param discarded total of the rejected or undeliverable records that were not written there
      * @param problem what prevents or limits progress; empty if nothing does
      * @param unfinished a few unfinished records: the first one, and those with the most deliveries
+     * @param inBackoff those of {@code awaitingRedelivery} that still wait for their retry
+     * @param delayed records whose {@code share.delivery.delay.ms} has not passed
+     * @param exhaustedQuickly estimated total of the records that, without a backoff, reached the
+     *     delivery limit within 10 s of their first failure
      */
     public record Deliveries(
             long startOffset,
@@ -69,9 +73,49 @@ public final class DescribeDeliveries {
             long deadLettered,
             long discarded,
             Optional<String> problem,
-            List<Unfinished> unfinished) {
+            List<Unfinished> unfinished,
+            @OmitDefault int inBackoff,
+            @OmitDefault long delayed,
+            @OmitDefault long exhaustedQuickly) {
         public Deliveries {
             unfinished = List.copyOf(unfinished);
+        }
+
+        /** Without waiting records. */
+        public Deliveries(
+                long startOffset,
+                long backlog,
+                int inFlight,
+                int awaitingRedelivery,
+                int awaitingDeadLetter,
+                boolean full,
+                int deliveryLimit,
+                long redeliveries,
+                long deadLettered,
+                long discarded,
+                Optional<String> problem,
+                List<Unfinished> unfinished) {
+            this(
+                    startOffset,
+                    backlog,
+                    inFlight,
+                    awaitingRedelivery,
+                    awaitingDeadLetter,
+                    full,
+                    deliveryLimit,
+                    redeliveries,
+                    deadLettered,
+                    discarded,
+                    problem,
+                    unfinished,
+                    0,
+                    0,
+                    0);
+        }
+
+        /** The records of the backlog that wait for a retry or for the delivery delay. */
+        public long waiting() {
+            return inBackoff + delayed;
         }
     }
 
@@ -80,7 +124,18 @@ public final class DescribeDeliveries {
      *
      * @param memberId the member that holds it; empty if none does
      * @param lockRemainingMs until the lock expires; 0 if no member holds the record
+     * @param retryInMs until the record can be delivered again; 0 if it is not waiting
      */
     public record Unfinished(
-            long offset, int deliveryCount, Optional<String> memberId, long lockRemainingMs) {}
+            long offset,
+            int deliveryCount,
+            Optional<String> memberId,
+            long lockRemainingMs,
+            @OmitDefault long retryInMs) {
+        /** A record that is not waiting. */
+        public Unfinished(
+                long offset, int deliveryCount, Optional<String> memberId, long lockRemainingMs) {
+            this(offset, deliveryCount, memberId, lockRemainingMs, 0);
+        }
+    }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Ends or renews the locks of records that {@link ShareFetch} has acquired. A partition's
@@ -16,6 +17,9 @@ import java.util.Optional;
  * start offset. INVALID_CONFIG means that the group does not allow renewals; the locks remain.
  */
 public final class ShareAcknowledge {
+    /** The longest delay of a release: one day. */
+    public static final int MAX_DELAY_MS = 86_400_000;
+
     private ShareAcknowledge() {}
 
     /** What happens to a record. */
@@ -102,18 +106,31 @@ public final class ShareAcknowledge {
      * @param undelivered true if the records never reached the application, so that the delivery
      *     does not count; only for {@code release}, and for {@code renew}, which then leaves the
      *     locks unchanged
+     * @param delayMs only for {@code release}: how long the records wait, instead of the group's
+     *     retry backoff; at most one day
      */
     public record Offsets(
             @Between(min = 0) long first,
             @Between(min = 0) long last,
             Action action,
-            @OmitDefault boolean undelivered) {
+            @OmitDefault boolean undelivered,
+            OptionalInt delayMs) {
         public Offsets {
             Range.check("first", first, 0, Long.MAX_VALUE);
             Range.check("last", last, first, Long.MAX_VALUE);
             Range.check(
                     !undelivered || action == Action.RELEASE || action == Action.RENEW,
                     "field 'undelivered' requires the action release or renew");
+            if (delayMs.isPresent()) {
+                Range.check("delayMs", delayMs.getAsInt(), 0, MAX_DELAY_MS);
+                Range.check(
+                        action == Action.RELEASE && !undelivered,
+                        "field 'delayMs' requires the action release, without 'undelivered'");
+            }
+        }
+
+        public Offsets(long first, long last, Action action, boolean undelivered) {
+            this(first, last, action, undelivered, OptionalInt.empty());
         }
 
         public Offsets(long first, long last, Action action) {

@@ -66,8 +66,12 @@ final class DeliveriesHandler {
                                         each.offset(),
                                         each.deliveryCount(),
                                         unlessEmpty(each.memberId()),
-                                        each.lockRemainingMs()))
-                        .toList());
+                                        each.lockRemainingMs(),
+                                        each.retryInMs()))
+                        .toList(),
+                status.inBackoff(),
+                status.delayed(),
+                status.exhaustedQuickly());
     }
 
     private static Optional<String> unlessEmpty(String text) {

@@ -1,6 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -62,6 +63,14 @@ final class ShareAcknowledgeHandler {
                             "the records belong to another topic, or topic %s was deleted and created again"
                                     .formatted(wanted.topic())));
         }
+        if (topics.metadata().level() < MetadataLevel.SAFEGUARDS
+                && wanted.offsets().stream().anyMatch(each -> each.delayMs().orElse(0) > 0)) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.INVALID_CONFIG,
+                            "a release with a delay needs metadata version %d: finish the upgrade of the cluster first"
+                                    .formatted(MetadataLevel.SAFEGUARDS)));
+        }
         TopicPartition partition = new TopicPartition(wanted.topic(), wanted.partition());
         return shares.acknowledge(
                 request.group(),
@@ -103,6 +112,9 @@ final class ShareAcknowledgeHandler {
                             case REJECT -> Acknowledgement.REJECT;
                             case RENEW -> Acknowledgement.RENEW;
                         });
+        if (offsets.delayMs().isPresent()) {
+            return plain.withDelayMs(offsets.delayMs().getAsInt());
+        }
         return offsets.undelivered() ? plain.asUndelivered() : plain;
     }
 

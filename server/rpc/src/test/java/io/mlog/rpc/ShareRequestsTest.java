@@ -273,6 +273,19 @@ class ShareRequestsTest {
         assertThat(rpc.acknowledged).isEmpty();
     }
 
+    @Test
+    void aReleaseWithADelayIsRejectedWhileOlderBrokersCouldReadItsState() throws IOException {
+        var offsets =
+                new ShareAcknowledge.Offsets(
+                        0, 0, ShareAcknowledge.Action.RELEASE, false, OptionalInt.of(1));
+        var partition =
+                new ShareAcknowledge.Partition("jobs", 0, Optional.empty(), List.of(offsets));
+        rpc.send(new ShareAcknowledge.Request("workers", "m", List.of(partition)));
+
+        assertThat(acknowledgeError()).contains(ErrorCode.INVALID_CONFIG);
+        assertThat(rpc.acknowledged).isEmpty();
+    }
+
     private void accept(long offset, TopicId id) throws IOException {
         acknowledge(offset, id, ShareAcknowledge.Action.ACCEPT);
     }

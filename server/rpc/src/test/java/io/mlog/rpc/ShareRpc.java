@@ -121,7 +121,8 @@ final class ShareRpc extends FakeExchange implements ShareService {
     @Override
     public CompletableFuture<DeliveryStatus> status(String group, TopicPartition partition) {
         return CompletableFuture.completedFuture(
-                new DeliveryStatus(startOffset, 0, 0, 0, 0, false, 5, 0, 0, 0, "", List.of()));
+                new DeliveryStatus(
+                        startOffset, 0, 0, 0, 0, false, 5, 0, 0, 0, "", List.of(), 0, 0, 0));
     }
 
     @Override

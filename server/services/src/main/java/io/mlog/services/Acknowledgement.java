@@ -9,9 +9,13 @@ import java.util.List;
  * @param undelivered whether the records never reached the application, so that their acquisition
  *     does not count as a delivery. The type is then RELEASE, or RENEW to leave the locks
  *     unchanged.
+ * @param delayMs how long released records wait for their retry, or {@link #GROUP_BACKOFF}
  */
 public record Acknowledgement(
-        long firstOffset, long lastOffset, List<Byte> types, boolean undelivered) {
+        long firstOffset, long lastOffset, List<Byte> types, boolean undelivered, int delayMs) {
+    /** The group's retry backoff applies. */
+    public static final int GROUP_BACKOFF = -1;
+
     /** There is no record for the application at the offset. */
     public static final byte GAP = 0;
 
@@ -24,6 +28,17 @@ public record Acknowledgement(
 
     public Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
         this(firstOffset, lastOffset, types, false);
+    }
+
+    /** Undelivered records have not failed, so they do not wait. */
+    public Acknowledgement(
+            long firstOffset, long lastOffset, List<Byte> types, boolean undelivered) {
+        this(firstOffset, lastOffset, types, undelivered, undelivered ? 0 : GROUP_BACKOFF);
+    }
+
+    /** The same release with its own delay. */
+    public Acknowledgement withDelayMs(int ownMs) {
+        return new Acknowledgement(firstOffset, lastOffset, types, undelivered, ownMs);
     }
 
     /** The same acknowledgement for records that never reached the application. */

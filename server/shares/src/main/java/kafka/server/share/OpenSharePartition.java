@@ -7,6 +7,7 @@ import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.utils.Time;
@@ -17,6 +18,7 @@ import org.apache.kafka.server.share.fetch.InFlightState;
 import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.share.metrics.SharePartitionMetrics;
 import org.apache.kafka.server.share.persister.Persister;
+import org.apache.kafka.server.share.persister.PersisterStateBatch;
 import org.apache.kafka.server.util.timer.Timer;
 
 /**
@@ -138,9 +140,32 @@ public final class OpenSharePartition extends SharePartition {
         return () -> changed.forEach(each -> DELIVERY_COUNT.set(each, each.deliveryCount() + 1));
     }
 
-    /** Stores the current start offset. */
-    public CompletableFuture<Void> writeStartOffset() {
-        return writeShareGroupState(List.of());
+    /**
+     * A modifiable view of the states of a range within one batch, which must not be locked as a
+     * whole. It is empty if the batch is no longer in flight.
+     */
+    public NavigableMap<Long, InFlightState> statesOf(long firstOffset, long lastOffset) {
+        var found = cachedState().floorEntry(firstOffset);
+        if (found == null || found.getValue().lastOffset() < firstOffset) {
+            return new TreeMap<>();
+        }
+        InFlightBatch batch = found.getValue();
+        if (batch.offsetState() == null) {
+            // A released batch keeps its timer until the release is stored.
+            batch.cancelAndClearAcquisitionLockTimeoutTask();
+            batch.maybeInitializeOffsetStateUpdate();
+        }
+        return batch.offsetState().subMap(firstOffset, true, lastOffset, true);
+    }
+
+    /** Makes the next fetch look for available records among those in flight. */
+    public void findAvailableRecords() {
+        updateFindNextFetchOffset(true);
+    }
+
+    /** Stores the current start offset and these ranges. */
+    public CompletableFuture<Void> write(List<PersisterStateBatch> ranges) {
+        return writeShareGroupState(ranges);
     }
 
     /**

@@ -23,6 +23,7 @@ import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.cluster.StateLogs;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -161,6 +162,7 @@ public final class TestBroker {
                 },
                 new Users(),
                 timer,
+                () -> Instant.ofEpochMilli(timer.nowMs()),
                 memory);
     }
 }

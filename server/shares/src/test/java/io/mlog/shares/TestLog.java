@@ -47,6 +47,9 @@ public final class TestLog {
     /** Values are padded with zeros to this size. */
     public int valueBytes;
 
+    /** The timestamp of the next records. */
+    public long timestampMs;
+
     final Set<Runnable> waiting = new LinkedHashSet<>();
     private final NavigableMap<Long, byte[]> batches = new TreeMap<>();
     private final Map<Long, Long> openTransactions = new HashMap<>();
@@ -94,7 +97,7 @@ public final class TestLog {
                 .mapToObj(offset -> {
                     byte[] value = ("v" + offset).getBytes(UTF_8);
                     return new SimpleRecord(
-                            0,
+                            timestampMs,
                             ("k" + offset).getBytes(UTF_8),
                             Arrays.copyOf(value, Math.max(value.length, valueBytes)));
                 })

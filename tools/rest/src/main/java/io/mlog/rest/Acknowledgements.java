@@ -7,6 +7,7 @@ import io.mlog.protocol.ShareAcknowledge.Action;
 import io.mlog.services.Http;
 import io.mlog.services.Http.Response;
 import io.mlog.services.text.JsonText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -46,6 +48,7 @@ final class Acknowledgements {
 
     private int lockDurationMs;
     private boolean undelivered;
+    private OptionalInt delayMs = OptionalInt.empty();
 
     /** Sends an acknowledgement to its partition's leader. */
     interface Leaders {
@@ -69,6 +72,7 @@ final class Acknowledgements {
 
     Response respond(Route route, Http.Request request, Query query) {
         Action action = Action.valueOf(route.name());
+        delayMs = query.word("delay").stream().mapToInt(Acknowledgements::delayMs).findFirst();
         List<Receipt> receipts = PostedReceipts.of(request.body(), query, group);
         apply(receipts, action);
         long acknowledged = receipts.stream().filter(each -> !failures.containsKey(each)).count();
@@ -81,6 +85,17 @@ final class Acknowledgements {
             result.put("lockDurationMs", lockDurationMs);
         }
         return Response.of(200, "application/json", JsonText.of(result) + "\n");
+    }
+
+    private static int delayMs(String text) {
+        return (int)
+                Times.duration(text, Duration.ofMillis(ShareAcknowledge.MAX_DELAY_MS))
+                        .orElseThrow(() ->
+                                Query.invalid(
+                                        "delay",
+                                        text,
+                                        "a duration of at most 24 hours, such as 30s or 5m"))
+                        .toMillis();
     }
 
     /**
@@ -194,7 +209,8 @@ final class Acknowledgements {
                             adjacent ? ranges.removeLast().first() : each.offset(),
                             each.offset(),
                             action,
-                            undelivered));
+                            undelivered,
+                            delayMs));
         }
         return leaders.acknowledge(
                 group,

@@ -4,7 +4,6 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DataFormat;
 import io.mlog.protocol.RecordFilter;
-import io.mlog.services.text.Unit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -97,18 +96,12 @@ record ReadOptions(
     }
 
     static Duration maxWait(String text) {
-        try {
-            Duration wait =
-                    Duration.ofMillis(
-                            Unit.MILLISECONDS.parse(
-                                    text.matches("[-+\\d.\\s]+") ? text + "s" : text));
-            if (wait.compareTo(MAX_WAIT) <= 0) {
-                return wait;
-            }
-        } catch (IllegalArgumentException e) {
-            // The message below also states the range.
-        }
-        throw Query.invalid("wait", text, "a duration of at most 60 seconds, such as 30s or 500ms");
+        return Times.duration(text, MAX_WAIT)
+                .orElseThrow(() ->
+                        Query.invalid(
+                                "wait",
+                                text,
+                                "a duration of at most 60 seconds, such as 30s or 500ms"));
     }
 
     private static RecordFilter filter(Query query, Instant now) {

@@ -2,6 +2,7 @@ package io.mlog.rest;
 
 import io.mlog.services.text.Unit;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -29,6 +30,18 @@ final class Times {
                             : iso(time);
             return Optional.of(Math.max(0, instant.toEpochMilli()));
         } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * A number without a unit is in seconds. Empty if the text is invalid or exceeds the maximum.
+     */
+    static Optional<Duration> duration(String text, Duration max) {
+        try {
+            long ms = Unit.MILLISECONDS.parse(text.matches("[-+\\d.\\s]+") ? text + "s" : text);
+            return ms > max.toMillis() ? Optional.empty() : Optional.of(Duration.ofMillis(ms));
+        } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }

@@ -32,6 +32,10 @@ final class ShareBacklog {
     private final GroupLag lag;
     private final DescribeGroup.Response group;
     private final ShareProgress share;
+
+    /** The delivery delay, which is a part of every record's age. */
+    private final long delayMs;
+
     private final List<ShareCause> causes = new ArrayList<>();
 
     /** The partitions whose backlog already has a cause. */
@@ -41,6 +45,7 @@ final class ShareBacklog {
         this.lag = lag;
         this.group = lag.group();
         this.share = share;
+        delayMs = share.millis("share.delivery.delay.ms");
     }
 
     static List<ShareCause> causes(GroupLag lag, ShareProgress share) {
@@ -128,6 +133,7 @@ final class ShareBacklog {
                 UnfinishedRecord.of(share)
                         .filter(each -> each.deliveries().full())
                         .filter(each -> each.record().offset() == each.deliveries().startOffset())
+                        .sorted(Comparator.comparingLong(each -> -each.record().retryInMs()))
                         .toList();
         if (full.isEmpty()) {
             return;
@@ -140,8 +146,13 @@ final class ShareBacklog {
         if (share.where(each -> each.full() && each.problem().isPresent()).isEmpty()) {
             details.add(lockAdvice());
         }
+        boolean awaitsRetry = !first.isEmpty() && first.get(0).record().retryInMs() > 0;
+        if (awaitsRetry) {
+            details.add(
+                    "Records that wait for a retry stay in the window. To shorten their backoff, lower share.retry.backoff.max.ms. They then reach the delivery limit sooner.");
+        }
         add(
-                levelOfWait(full),
+                awaitsRetry ? Finding.WARNING : levelOfWait(full),
                 FindingCause.WINDOW_FULL,
                 full,
                 "the delivery window is full, so no new record is delivered until "
@@ -167,9 +178,9 @@ final class ShareBacklog {
         List<TopicPartition> late =
                 claim(
                         each ->
-                                each.backlog() > each.awaitingDeadLetter()
+                                each.backlog() > each.awaitingDeadLetter() + each.waiting()
                                         && each.problem().isEmpty(),
-                        each -> lag.waitingMs(each) > FRESH_MS);
+                        each -> lag.waitingMs(each) - delayMs > FRESH_MS);
         if (late.isEmpty()) {
             return;
         }
@@ -183,7 +194,7 @@ final class ShareBacklog {
                                         .thenComparingLong(each -> -each.record().offset()));
         // Long jobs are normal as long as no other record waits for a member.
         boolean allInFlight =
-                share.where(each -> each.backlog() > each.inFlight()).stream()
+                share.where(each -> each.backlog() > each.inFlight() + each.waiting()).stream()
                         .noneMatch(lateSet::contains);
         add(
                 allInFlight ? Finding.NOTE : levelOfWait(late),
@@ -293,7 +304,7 @@ final class ShareBacklog {
     }
 
     private String levelOfWait(List<TopicPartition> partitions) {
-        return waitingMs(partitions) > LONG_WAIT_MS ? Finding.WARNING : Finding.NOTE;
+        return waitingMs(partitions) - delayMs > LONG_WAIT_MS ? Finding.WARNING : Finding.NOTE;
     }
 
     private static String topics(List<TopicPartition> partitions) {

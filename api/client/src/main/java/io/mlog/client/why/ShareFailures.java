@@ -33,6 +33,7 @@ final class ShareFailures {
         all.deadLetterTopic();
         all.problems();
         all.failingRecords();
+        all.noBackoff();
         all.discarded();
         return all.causes;
     }
@@ -164,6 +165,23 @@ final class ShareFailures {
 
     private String keepAdvice() {
         return "To keep such records, run: " + ShareCommands.addDeadLetterTopic(group.group());
+    }
+
+    private void noBackoff() {
+        long count = share.total(Deliveries::exhaustedQuickly);
+        if (count > 0 && share.millis("share.retry.backoff.ms") == 0) {
+            List<TopicPartition> affected = share.where(each -> each.exhaustedQuickly() > 0);
+            add(
+                    Finding.NOTE,
+                    FindingCause.NO_RETRY_BACKOFF,
+                    affected,
+                    "%s in %s reached the delivery limit within seconds, because the group has no retry backoff"
+                            .formatted(Plural.of(count, "record"), Phrases.partitions(affected)),
+                    List.of(
+                            "To let records outlast an outage, run: "
+                                    + ShareCommands.configure(
+                                            group.group(), "share.retry.backoff.ms=10s")));
+        }
     }
 
     /** A note, because the total remains long after the cause has gone. */

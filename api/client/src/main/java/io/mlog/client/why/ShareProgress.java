@@ -85,6 +85,11 @@ public record ShareProgress(
         return error.isEmpty() && partitions.stream().allMatch(each -> each.error().isEmpty());
     }
 
+    /** The value of a config in ms; 0 if it is not set or cannot be read. */
+    long millis(String config) {
+        return Long.parseLong(configs.getOrDefault(config, "0").strip());
+    }
+
     List<TopicPartition> where(Predicate<Deliveries> condition) {
         return partitions.stream()
                 .filter(each -> each.deliveries().filter(condition).isPresent())

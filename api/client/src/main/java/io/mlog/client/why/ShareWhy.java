@@ -27,6 +27,17 @@ final class ShareWhy {
                                 group.coordinatorNodeId()));
         if (share.partitions().stream().anyMatch(each -> each.deliveries().isPresent())) {
             lines.add(totals(share));
+            if (share.total(Deliveries::waiting) > 0) {
+                lines.add(
+                        "%s waiting: %s for a retry and %s for the delivery delay."
+                                .formatted(
+                                        Plural.of(
+                                                share.total(Deliveries::waiting),
+                                                "record is",
+                                                "records are"),
+                                        share.total(Deliveries::inBackoff),
+                                        share.total(Deliveries::delayed)));
+            }
         } else if (share.partitions().isEmpty() && share.isComplete()) {
             lines.add(
                     "The group has no partitions: no member has subscribed to a topic that exists and that you may describe.");

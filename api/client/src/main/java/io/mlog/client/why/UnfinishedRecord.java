@@ -39,6 +39,10 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
     /** The delivery count and the holder, as a clause. */
     String state(DescribeGroup.Response group) {
         String delivery = "delivery %s of %s".formatted(count(), deliveries.deliveryLimit());
+        if (record.retryInMs() > 0) {
+            return "%s has failed, and the retry is due in %s"
+                    .formatted(delivery, Phrases.span(record.retryInMs()));
+        }
         return record.memberId()
                 .map(id ->
                         "%s is held by %s, and the lock expires in %s"

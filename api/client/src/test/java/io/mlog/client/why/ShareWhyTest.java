@@ -43,6 +43,9 @@ class ShareWhyTest {
     private int awaitingRedelivery;
     private int awaitingDeadLetter;
     private long discarded;
+    private int inBackoff;
+    private long delayed;
+    private long exhaustedQuickly;
     private boolean full;
     private boolean heldBack;
     private boolean readOnly;
@@ -302,6 +305,44 @@ class ShareWhyTest {
                 .noneMatch(sentence -> sentence.contains("commit"));
     }
 
+    @Test
+    void backoffIsSuggestedAfterQuickFailuresUntilItIsSet() {
+        exhaustedQuickly = 3;
+        assertThat(why())
+                .contains(
+                        "3 records in jobs-0 reached the delivery limit within seconds",
+                        "mlog config --group workers --set share.retry.backoff.ms=10s");
+        assertThat(findings()).containsExactly("note NO_RETRY_BACKOFF");
+
+        configs.put("share.retry.backoff.ms", "10000");
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aWindowThatIsFullBehindAWaitingRecordIsAWarning() {
+        backlog = 1;
+        inBackoff = 1;
+        waitingMs = 20_000;
+        unfinished = List.of(new Unfinished(START, 1, Optional.empty(), 0, 8_000));
+        assertThat(findings()).isEmpty();
+
+        full = true;
+        assertThat(why()).contains("the retry is due in 8.0 s", "lower share.retry.backoff.max.ms");
+        assertThat(findings()).containsExactly("warning WINDOW_FULL");
+    }
+
+    @Test
+    void theDeliveryDelayIsNotLag() {
+        configs.put("share.delivery.delay.ms", "600000");
+        backlog = 50;
+        delayed = 45;
+        waitingMs = 601_000;
+        assertThat(why()).contains("45 for the delivery delay", "Nothing is wrong.");
+
+        waitingMs = 700_000;
+        assertThat(findings()).containsExactly("warning BEHIND");
+    }
+
     private void deadLetterTopic(DeadLetters state) {
         configs.put("errors.deadletterqueue.topic.name", "dlq.failed");
         deadLetters = state;
@@ -331,7 +372,10 @@ class ShareWhyTest {
                         2,
                         discarded,
                         problem,
-                        unfinished);
+                        unfinished,
+                        inBackoff,
+                        delayed,
+                        exhaustedQuickly);
         List<Partition> partitions = new ArrayList<>(morePartitions);
         partitions.add(0, new Partition(JOBS, START, Optional.of(deliveries), Optional.empty()));
         return new GroupLag(

@@ -17,6 +17,7 @@ import io.mlog.shares.Shares;
 import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.cluster.StateLogs;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,6 +45,7 @@ record RunningShares(Shares shares) {
                         (group, offsets) -> DeletedRecords.note(broker, group, offsets),
                         broker.callers(),
                         broker.timer(),
+                        InstantSource.system(),
                         broker.memory());
         return new RunningShares(new Shares(context, broker.workers()));
     }

@@ -8,6 +8,7 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ public record ShareContext(
         BiFunction<String, @Nullable MissedOffsets, CompletableFuture<?>> storeMissed,
         Callers callers,
         Timer timer,
+        InstantSource clock,
         MemoryBudget memory) {
 
     /** The newest metadata that this broker has. */

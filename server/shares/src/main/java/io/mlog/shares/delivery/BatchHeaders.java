@@ -3,10 +3,18 @@ package io.mlog.shares.delivery;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.PartitionFetched;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.server.storage.log.FetchPartitionData;
 
 /**
  * The first batches of a slice without their records. Kafka's {@code SharePartition} looks only at
@@ -37,13 +45,21 @@ final class BatchHeaders {
     private long lastOffset = -1;
     private long largeGapEnd = -1;
 
+    /** Decides whether a batch that was never delivered may be delivered now. */
+    interface Gate {
+        Gate OPEN = (_, _) -> true;
+
+        boolean isDue(long offset, long maxTimestampMs);
+    }
+
     private BatchHeaders(RecordsSlice slice) {
         this.slice = slice;
     }
 
     /**
      * Reads the headers of a slice that is not empty. The counts start at {@code newOffset}, or at
-     * the first batch if that is later. Reading ends before a large gap.
+     * the first batch if that is later. Reading ends before a large gap, and before a new batch
+     * that is not due.
      *
      * @param startOffset the group's; a batch of a transaction appears to begin no earlier, because
      *     Kafka fails for an aborted batch that begins before its state
@@ -52,7 +68,13 @@ final class BatchHeaders {
      * @param allowed the last batch appears to end after so many new offsets, at the latest
      */
     static BatchHeaders read(
-            RecordsSlice slice, long startOffset, long newOffset, int wanted, long allowed)
+            RecordsSlice slice,
+            long startOffset,
+            long fetchOffset,
+            long newOffset,
+            int wanted,
+            long allowed,
+            Gate gate)
             throws IOException {
         BatchHeaders read = new BatchHeaders(slice);
         int at = read.headerAt(0);
@@ -62,6 +84,10 @@ final class BatchHeaders {
             read.largeGapEnd = BatchHeader.lastOffset(read.piece, at) + 1;
         }
         while (BatchHeader.baseOffset(read.piece, at) < endOffset && !read.isLargeGap(at)) {
+            long offset = Math.max(fetchOffset, BatchHeader.baseOffset(read.piece, at));
+            if (offset >= newOffset && !read.isDue(at, offset, gate)) {
+                break;
+            }
             read.add(at, startOffset, from + allowed - 1);
             if (read.end(read.count) >= slice.sizeBytes() || read.lastOffset + 1 >= endOffset) {
                 break;
@@ -69,6 +95,12 @@ final class BatchHeaders {
             at = read.headerAt(read.end(read.count));
         }
         return read;
+    }
+
+    private boolean isDue(int at, long offset, Gate gate) {
+        return BatchHeader.control(piece, at)
+                || BatchHeader.recordCount(piece, at) == 0
+                || gate.isDue(offset, BatchHeader.maxTimestamp(piece, at));
     }
 
     private boolean isLargeGap(int at) {
@@ -154,8 +186,24 @@ final class BatchHeaders {
     }
 
     /** The batches for Kafka's classes. Their checksums are wrong. */
-    MemoryRecords records() {
-        return MemoryRecords.readableRecords(headers.duplicate().flip());
+    FetchPartitionData forKafka(PartitionFetched read) {
+        List<FetchResponseData.AbortedTransaction> aborted =
+                read.aborted().stream()
+                        .map(each ->
+                                new FetchResponseData.AbortedTransaction()
+                                        .setProducerId(each.producerId())
+                                        .setFirstOffset(each.firstOffset()))
+                        .toList();
+        return new FetchPartitionData(
+                Errors.NONE,
+                read.highWatermark(),
+                read.logStartOffset(),
+                MemoryRecords.readableRecords(headers.duplicate().flip()),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.of(aborted),
+                OptionalInt.empty(),
+                false);
     }
 
     /** The batches that contain those offsets. The result takes over the slice. */

@@ -215,7 +215,7 @@ public final class Deliveries {
                 .thenComposeAsync(
                         _ -> open(lead(group, name), Principals.ANONYMOUS).loaded(),
                         context.owner())
-                .thenApplyAsync(
+                .thenComposeAsync(
                         states -> states.status(context.broker().records().summary(name)),
                         context.owner());
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * rejected.
  */
 final class DeliveryMemory {
-    /** A record's state, its lock, and its part of a state write. */
+    /** A record's state, its lock or its wait for a retry, and its part of a state write. */
     static final int RECORD_BYTES = 256;
 
     /** So many records can always be in flight in a loaded partition. */
@@ -56,7 +56,7 @@ final class DeliveryMemory {
         /** Kafka's clients use 22 characters, and mlog's 36. */
         private static final int USUAL_MEMBER_ID_LENGTH = 36;
 
-        private final long baseBytes;
+        private long baseBytes;
         private long records;
         private int recordBytes = RECORD_BYTES;
 
@@ -79,6 +79,12 @@ final class DeliveryMemory {
             if (bytes > recordBytes) {
                 change(records, bytes);
             }
+        }
+
+        /** Counts memory that the partition keeps until it is closed. */
+        void addBytes(int bytes) {
+            baseBytes += bytes;
+            budget.add(MemoryKind.SHARE_GROUPS, bytes);
         }
 
         void add(long more) {

@@ -437,6 +437,9 @@ final class GroupPartition {
 
     void follow(MetadataImage image) {
         if (settings.follow(image)) {
+            if (states != null) {
+                states.settingsChanged();
+            }
             endWatch();
             wake();
         }
@@ -444,10 +447,12 @@ final class GroupPartition {
 
     /** Whether closing loses nothing, and no request has come for that time. */
     boolean isIdle(long forMs) {
-        return waiters.isEmpty() && isAtRest() && context.nowMs() - usedMs >= forMs;
+        // Only a lack of memory, which passes 0, justifies starting a delivery delay again.
+        boolean keep = forMs > 0 && states != null && states.delay().needsSightings();
+        return !keep && waiters.isEmpty() && isAtRest() && context.nowMs() - usedMs >= forMs;
     }
 
-    /** Whether closing loses no lock and no write. */
+    /** Whether closing loses no lock, no wait and no write. */
     boolean isAtRest() {
         return states != null && states.isAtRest();
     }

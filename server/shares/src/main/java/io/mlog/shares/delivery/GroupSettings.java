@@ -19,6 +19,8 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 public final class GroupSettings extends ShareGroupConfigProvider {
     private final ConfigOwner owner;
     private Map<String, String> set = Map.of();
+    private RetryBackoff backoff = RetryBackoff.NONE;
+    private int deliveryDelayMs;
 
     public GroupSettings(String group, MetadataImage image) {
         super(null);
@@ -30,7 +32,25 @@ public final class GroupSettings extends ShareGroupConfigProvider {
     boolean follow(MetadataImage image) {
         Map<String, String> before = set;
         set = image.configs(owner);
-        return !before.equals(set);
+        if (before.equals(set)) {
+            return false;
+        }
+        int firstMs = number(OwnGroupConfigs.RETRY_BACKOFF, 0);
+        int maxMs =
+                number(
+                        OwnGroupConfigs.RETRY_BACKOFF_MAX,
+                        Math.max(firstMs, OwnGroupConfigs.DEFAULT_RETRY_BACKOFF_MAX_MS));
+        backoff = new RetryBackoff(Math.min(firstMs, maxMs), maxMs);
+        deliveryDelayMs = number(OwnGroupConfigs.DELIVERY_DELAY, 0);
+        return true;
+    }
+
+    RetryBackoff backoff() {
+        return backoff;
+    }
+
+    int deliveryDelayMs() {
+        return deliveryDelayMs;
     }
 
     public int lockDurationMs() {

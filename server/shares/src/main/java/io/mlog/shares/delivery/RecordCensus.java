@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import kafka.server.share.OpenSharePartition;
 import org.apache.kafka.server.share.fetch.InFlightBatch;
+import org.apache.kafka.server.share.fetch.InFlightState;
 import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,12 @@ final class RecordCensus {
     private final Map<TimerTask, Long> lockRemainingMs;
     private final Map<RecordState, Integer> counts = new EnumMap<>(RecordState.class);
     private final List<Unfinished> unfinished = new ArrayList<>();
+    private final long nowMs;
     private int awaitingRedelivery;
+    private int inBackoff;
 
-    RecordCensus(OpenSharePartition partition, Map<TimerTask, Long> lockRemainingMs) {
+    RecordCensus(OpenSharePartition partition, Map<TimerTask, Long> lockRemainingMs, long nowMs) {
+        this.nowMs = nowMs;
         this.startOffset = partition.startOffset();
         this.lockRemainingMs = lockRemainingMs;
         partition.cachedState().values().forEach(this::add);
@@ -37,7 +41,8 @@ final class RecordCensus {
                     batch.batchState(),
                     batch.batchDeliveryCount(),
                     batch.batchMemberId(),
-                    batch.batchAcquisitionLockTimeoutTask());
+                    batch.batchAcquisitionLockTimeoutTask(),
+                    0);
             return;
         }
         batch.offsetState()
@@ -48,7 +53,14 @@ final class RecordCensus {
                                 each.state(),
                                 each.deliveryCount(),
                                 each.memberId(),
-                                each.acquisitionLockTimeoutTask()));
+                                each.acquisitionLockTimeoutTask(),
+                                retryInMs(each)));
+    }
+
+    private long retryInMs(InFlightState state) {
+        return state instanceof WaitingState waiting && waiting.isWaiting()
+                ? Math.max(1, waiting.dueMs - nowMs)
+                : 0;
     }
 
     private void add(
@@ -57,7 +69,8 @@ final class RecordCensus {
             RecordState state,
             int deliveryCount,
             String memberId,
-            @Nullable TimerTask lock) {
+            @Nullable TimerTask lock,
+            long retryInMs) {
         if (lastOffset < startOffset) {
             return;
         }
@@ -70,10 +83,12 @@ final class RecordCensus {
                             first,
                             deliveryCount,
                             memberId,
-                            lockRemainingMs.getOrDefault(lock, 0L)));
+                            lockRemainingMs.getOrDefault(lock, 0L),
+                            0));
         } else if (state == RecordState.AVAILABLE && deliveryCount > 0) {
             awaitingRedelivery += records;
-            unfinished.add(new Unfinished(first, deliveryCount, "", 0));
+            inBackoff += retryInMs > 0 ? records : 0;
+            unfinished.add(new Unfinished(first, deliveryCount, "", 0, retryInMs));
         }
     }
 
@@ -83,6 +98,10 @@ final class RecordCensus {
 
     int finished() {
         return count(RecordState.ACKNOWLEDGED) + count(RecordState.ARCHIVED);
+    }
+
+    int inBackoff() {
+        return inBackoff;
     }
 
     int awaitingRedelivery() {

@@ -15,20 +15,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import kafka.server.share.OpenSharePartition;
 import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.share.persister.PersisterStateBatch;
 import org.apache.kafka.server.storage.log.FetchIsolation;
-import org.apache.kafka.server.storage.log.FetchPartitionData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +51,9 @@ final class RecordStates implements StateWrites.Listener {
     private final UnreadableRecords unreadable;
     private final Confirmations confirmations;
     private final OpenSharePartition partition;
+    private final RetryWaits retries;
+    private final DeliveryDelay delay;
+    private final QuickFailures quickFailures;
     private final int stateEpoch;
     private long lastStoredMs;
     private long redeliveries;
@@ -106,7 +105,10 @@ final class RecordStates implements StateWrites.Listener {
                         SilentPartitionMetrics.INSTANCE,
                         deadLetters,
                         changed);
-        partition.maybeInitialize().join();
+        quickFailures = new QuickFailures(context::nowMs);
+        delay = new DeliveryDelay(context, lead, settings, memory, changed);
+        retries = new RetryWaits(context, lead, settings, partition, quickFailures, changed);
+        retries.initialize(loaded.state().stateBatches());
         memory.add(Math.min(span(), settings.maxLocks() + MAX_NEW_RECORDS));
         if (loaded.storedStartOffset() < 0) {
             // Otherwise the next leader would choose a later start offset, and skip records.
@@ -129,7 +131,8 @@ final class RecordStates implements StateWrites.Listener {
             return -1;
         }
         long offset = partition.nextFetchOffset();
-        return offset <= partition.endOffset() || memory.room() > 0 ? offset : -1;
+        boolean fits = offset <= partition.endOffset() || memory.room() > 0;
+        return fits && !delay.blocks(offset) ? offset : -1;
     }
 
     /** About twice the bytes that contain so many records, and all that can be redelivered. */
@@ -148,13 +151,13 @@ final class RecordStates implements StateWrites.Listener {
 
     private void storeStartOffset() {
         if (writes.isIdle()) {
-            var _ = partition.writeStartOffset();
+            var _ = partition.write(List.of());
         }
     }
 
     /** The records before that offset have been deleted. Reports those that awaited a delivery. */
     void skipDeleted(long logStartOffset) {
-        long next = OffsetGap.next(gaps(), partition.nextFetchOffset());
+        long next = OffsetGap.next(gaps(), retries.nextOffset());
         if (next < logStartOffset) {
             context.missed().add(lead, next, logStartOffset - 1);
         }
@@ -168,6 +171,7 @@ final class RecordStates implements StateWrites.Listener {
     private void skipTo(long logStartOffset) {
         partition.skipTo(logStartOffset);
         partition.advanceStartOffset();
+        retries.forgetSkipped();
         memory.atMost(span());
     }
 
@@ -189,9 +193,11 @@ final class RecordStates implements StateWrites.Listener {
                 BatchHeaders.read(
                         read.records(),
                         partition.startOffset(),
+                        fetchOffset,
                         newOffset,
                         maxRecords + 1,
-                        allowed);
+                        allowed,
+                        delay.gate(read.highWatermark()));
         if (batches.isEmpty()) {
             // The start offset can pass a gap only when every record before the gap is finished.
             if (fetchOffset <= partition.startOffset() && batches.largeGapEnd() > fetchOffset) {
@@ -227,24 +233,7 @@ final class RecordStates implements StateWrites.Listener {
             long fetchOffset,
             BatchHeaders batches,
             PartitionFetched read) {
-        List<FetchResponseData.AbortedTransaction> aborted =
-                read.aborted().stream()
-                        .map(each ->
-                                new FetchResponseData.AbortedTransaction()
-                                        .setProducerId(each.producerId())
-                                        .setFirstOffset(each.firstOffset()))
-                        .toList();
-        FetchPartitionData data =
-                new FetchPartitionData(
-                        Errors.NONE,
-                        read.highWatermark(),
-                        read.logStartOffset(),
-                        batches.records(),
-                        Optional.empty(),
-                        OptionalLong.empty(),
-                        Optional.of(aborted),
-                        OptionalInt.empty(),
-                        false);
+
         return partition
                 .acquire(
                         fetch.memberId(),
@@ -254,8 +243,8 @@ final class RecordStates implements StateWrites.Listener {
                         Math.max(1, fetch.batchSize()),
                         maxRecords,
                         fetchOffset,
-                        data,
-                        aborted.isEmpty()
+                        batches.forKafka(read),
+                        read.aborted().isEmpty()
                                 ? FetchIsolation.HIGH_WATERMARK
                                 : FetchIsolation.TXN_COMMITTED)
                 .acquiredRecords()
@@ -297,6 +286,9 @@ final class RecordStates implements StateWrites.Listener {
         gapsBeingAcknowledged = Acknowledgements.gaps(batches);
         List<Runnable> undo = new ArrayList<>();
         for (Acknowledgement each : effective) {
+            if (each.delayMs() != Acknowledgement.GROUP_BACKOFF) {
+                retries.override(each);
+            }
             if (each.undelivered()) {
                 undo.add(
                         partition.uncountDelivery(memberId, each.firstOffset(), each.lastOffset()));
@@ -310,6 +302,7 @@ final class RecordStates implements StateWrites.Listener {
             confirm(applied, response);
         } finally {
             gapsBeingAcknowledged = 0;
+            retries.clearOverrides();
         }
     }
 
@@ -337,12 +330,24 @@ final class RecordStates implements StateWrites.Listener {
                         String.valueOf(failure.getMessage())));
     }
 
-    /** Without a dead-letter topic, an archived offset is a discarded record unless it is a gap. */
     @Override
-    public void changed(PersisterStateBatch batch) {
+    public PersisterStateBatch changed(PersisterStateBatch batch) {
+        if (batch.deliveryState() == RecordState.AVAILABLE.id()) {
+            return retries.released(batch);
+        }
+        if (batch.deliveryState() != RecordState.ACKNOWLEDGED.id() && !deadLetters.isFinishing()) {
+            countGivenUp(batch);
+        }
+        return batch;
+    }
+
+    /** Without a dead-letter topic, an archived offset is a discarded record unless it is a gap. */
+    private void countGivenUp(PersisterStateBatch batch) {
+        if (batch.deliveryCount() >= settings.deliveryLimit()) {
+            quickFailures.failedLast(batch);
+        }
         if (batch.deliveryState() == RecordState.ARCHIVED.id()
-                && settings.deadLetterTopic().isEmpty()
-                && !deadLetters.isFinishing()) {
+                && settings.deadLetterTopic().isEmpty()) {
             long offsets = batch.lastOffset() - batch.firstOffset() + 1;
             long gaps = Math.min(offsets, gapsBeingAcknowledged);
             gapsBeingAcknowledged -= gaps;
@@ -368,6 +373,10 @@ final class RecordStates implements StateWrites.Listener {
     /** Expires locks and confirmations. */
     void tick() {
         locks.expire();
+        // A write that exceeds the coordinator's memory would drop the locks.
+        if (locks.size() == 0) {
+            retries.storeEnds();
+        }
         unreadable.finishedBefore(partition.startOffset());
         confirmations.respond();
         if (partition.startOffset() > writes.storedStartOffset()
@@ -376,13 +385,27 @@ final class RecordStates implements StateWrites.Listener {
         }
     }
 
+    void settingsChanged() {
+        retries.settingsChanged();
+        delay.reset();
+    }
+
     boolean needsTick() {
-        return !isAtRest() || partition.startOffset() > writes.storedStartOffset();
+        return !isSettled() || partition.startOffset() > writes.storedStartOffset();
     }
 
     /** Whether the store has everything, so that dropping this object loses nothing. */
     boolean isAtRest() {
+        return isSettled() && retries.isEmpty() && !delay.awaitsSighting();
+    }
+
+    DeliveryDelay delay() {
+        return delay;
+    }
+
+    private boolean isSettled() {
         return locks.size() == 0
+                && !retries.hasUnstoredEnds()
                 && writes.isIdle()
                 && deadLetters.isIdle()
                 && confirmations.isIdle();
@@ -399,19 +422,21 @@ final class RecordStates implements StateWrites.Listener {
                                         && stored.startOffset() >= startOffset));
     }
 
-    DeliveryStatus status(Optional<LogSummary> log) {
+    /** Completes on any thread. */
+    CompletableFuture<DeliveryStatus> status(Optional<LogSummary> log) {
         // A group without workers has no fetch that would notice the deletion.
         log.map(LogSummary::logStartOffset)
                 .filter(start ->
                         locks.size() == 0
                                 && start > partition.startOffset()
-                                && start > partition.nextFetchOffset())
+                                && start > retries.nextOffset())
                 .ifPresent(start -> {
                     skipDeleted(start);
                     changed.run();
                 });
         long highWatermark = log.map(LogSummary::highWatermark).orElse(0L);
-        RecordCensus census = new RecordCensus(partition, locks.remainingMs());
+        RecordCensus census = new RecordCensus(partition, locks.remainingMs(), context.nowMs());
+
         boolean noMemory = memory.room() == 0;
         String problem =
                 Stream.of(
@@ -423,22 +448,28 @@ final class RecordStates implements StateWrites.Listener {
                         .filter(each -> !each.isEmpty())
                         .findFirst()
                         .orElse("");
-        return new DeliveryStatus(
-                partition.startOffset(),
-                Math.max(
+        DeliveryStatus status =
+                new DeliveryStatus(
+                        partition.startOffset(),
+                        Math.max(
+                                0,
+                                OffsetGap.records(gaps(), partition.startOffset(), highWatermark)
+                                        - census.finished()),
+                        census.count(RecordState.ACQUIRED),
+                        census.awaitingRedelivery(),
+                        census.count(RecordState.ARCHIVING),
+                        noMemory || span() >= settings.maxLocks(),
+                        settings.deliveryLimit(),
+                        redeliveries,
+                        deadLetters.written(),
+                        deadLetters.discarded(),
+                        problem,
+                        census.unfinished(),
+                        census.inBackoff(),
                         0,
-                        OffsetGap.records(gaps(), partition.startOffset(), highWatermark)
-                                - census.finished()),
-                census.count(RecordState.ACQUIRED),
-                census.awaitingRedelivery(),
-                census.count(RecordState.ARCHIVING),
-                noMemory || span() >= settings.maxLocks(),
-                settings.deliveryLimit(),
-                redeliveries,
-                deadLetters.written(),
-                deadLetters.discarded(),
-                problem,
-                census.unfinished());
+                        quickFailures.total());
+        return delay.count(partition.startOffset() + span(), highWatermark, gaps())
+                .thenApply(status::withDelayed);
     }
 
     void close(MlogException reason) {
@@ -446,6 +477,8 @@ final class RecordStates implements StateWrites.Listener {
         deadLetters.stop();
         unreadable.clear();
         locks.close();
+        retries.close();
+        delay.reset();
         confirmations.failAll(reason);
     }
 }

@@ -44,8 +44,8 @@ final class StateWrites extends NoOpStatePersister {
 
     /** The partition whose state is written. */
     interface Listener {
-        /** Called for each change before it is written. */
-        void changed(PersisterStateBatch batch);
+        /** Called for each change before it is written. Returns what is to be stored. */
+        PersisterStateBatch changed(PersisterStateBatch batch);
 
         /** A write that was sent at that time is committed, and the state in memory knows it. */
         void stored(long sentAtMs);
@@ -112,8 +112,7 @@ final class StateWrites extends NoOpStatePersister {
                 .setStartOffset(change.startOffset())
                 .setDeliveryCompleteCount(change.deliveryCompleteCount());
         for (PersisterStateBatch batch : change.stateBatches()) {
-            listener.changed(batch);
-            append(write.data.stateBatches(), batch);
+            append(write.data.stateBatches(), listener.changed(batch));
         }
         CompletableFuture<WriteShareGroupStateResult> result = new CompletableFuture<>();
         write.callers.add(result);

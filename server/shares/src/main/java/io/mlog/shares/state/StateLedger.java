@@ -189,7 +189,7 @@ final class StateLedger {
         return write.stateBatches().stream()
                 .anyMatch(batch ->
                         batch.firstOffset() <= write.startOffset()
-                                && batch.deliveryState() != RecordState.AVAILABLE.id());
+                                && batch.deliveryState() > RecordState.AVAILABLE.id());
     }
 
     long limitBytes() {

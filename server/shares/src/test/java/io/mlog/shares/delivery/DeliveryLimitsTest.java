@@ -209,11 +209,13 @@ class DeliveryLimitsTest extends DeliveryScene {
 
         var unfinished =
                 List.of(
-                        new Unfinished(1, 1, "a", LOCK_MS - 1_000),
-                        new Unfinished(2, 2, "b", LOCK_MS - 1_000),
-                        new Unfinished(3, 1, "", 0));
+                        new Unfinished(1, 1, "a", LOCK_MS - 1_000, 0),
+                        new Unfinished(2, 2, "b", LOCK_MS - 1_000, 0),
+                        new Unfinished(3, 1, "", 0, 0));
         assertThat(status())
-                .isEqualTo(new DeliveryStatus(1, 8, 3, 1, 0, false, 5, 1, 0, 1, "", unfinished));
+                .isEqualTo(
+                        new DeliveryStatus(
+                                1, 8, 3, 1, 0, false, 5, 1, 0, 1, "", unfinished, 0, 0, 0));
     }
 
     @Test

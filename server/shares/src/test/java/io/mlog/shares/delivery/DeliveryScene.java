@@ -144,6 +144,15 @@ abstract class DeliveryScene {
         return response;
     }
 
+    /** Asserts that a fetch of member "a" waits, and gets that result between the two times. */
+    void arrives(String expected, long earliestMs, long latestMs) {
+        Fetch fetch = waiting().start("a");
+        steps.pass(earliestMs - 1);
+        assertThat(fetch.result).as("before %d ms", earliestMs).isNull();
+        steps.pass(latestMs - earliestMs + 1);
+        assertThat(fetch.result).isEqualTo(expected);
+    }
+
     void acknowledged(String member, long first, long last, byte type) {
         assertThat(acknowledge(member, first, last, type)).isCompleted();
     }

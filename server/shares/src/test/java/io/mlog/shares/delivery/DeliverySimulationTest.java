@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random histories of a share group. {@code -Dmlog.seed=N} begins with that history. */
 @Tag("scaled")
@@ -20,11 +20,12 @@ class DeliverySimulationTest {
     private static final long FIRST_SEED = Scale.seed(0);
     private static final long RUNS = Scale.of(10, 30);
 
-    @Test
-    void everyRecordIsFinishedAndNoneIsDeliveredAfterItsConfirmation() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 700})
+    void everyRecordIsFinishedAndNoneIsDeliveredEarlyOrAfterItsConfirmation(int waitMs) {
         List<String> failures = new ArrayList<>();
         for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
-            for (String violation : run(seed, Planted.NOTHING)) {
+            for (String violation : run(seed, Planted.NOTHING, waitMs)) {
                 failures.add("seed " + seed + ": " + violation);
             }
         }
@@ -39,14 +40,14 @@ class DeliverySimulationTest {
         assertThat(
                         LongStream.range(0, 500)
                                 .map(run -> (first + run) % 500)
-                                .mapToObj(seed -> run(seed, planted).toString())
+                                .mapToObj(seed -> run(seed, planted, 0).toString())
                                 .anyMatch(each -> each.contains("after its confirmation")))
                 .isTrue();
     }
 
-    private static List<String> run(long seed, Planted planted) {
+    private static List<String> run(long seed, Planted planted, int waitMs) {
         try {
-            return new Simulation(seed, planted).run();
+            return new Simulation(seed, planted, waitMs).run();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("seed " + seed, e);
         }

@@ -73,10 +73,17 @@ final class Simulation {
     private final boolean deletes;
     private final boolean transactions;
     private final long budgetBytes;
+
+    /** Before this time, an offset is delayed or waits after a confirmed release. */
+    private final Map<Long, Long> dueMs = new HashMap<>();
+
+    private final int waitMs;
     private boolean calm;
     private boolean stopped;
 
-    Simulation(long seed, Planted planted) {
+    /** {@code waitMs} is both the retry backoff and the delivery delay. */
+    Simulation(long seed, Planted planted, int waitMs) {
+        this.waitMs = waitMs;
         random = new Random(new Random(seed).nextLong());
         this.planted = planted;
         largestBatch = oneOf(1, 4, 12, 150);
@@ -158,6 +165,7 @@ final class Simulation {
     }
 
     private void produce() {
+        log.timestampMs = waitMs > 0 ? steps.nowMs() : 0;
         boolean transaction = transactions && oneIn(2);
         boolean commit = !transaction || oneIn(2);
         for (int batches = 1 + random.nextInt(largestBatch > 20 ? 2 : 8); batches > 0; batches--) {
@@ -170,6 +178,7 @@ final class Simulation {
             }
             for (long offset = first; offset < log.endOffset(); offset++) {
                 (commit ? mustBeFinished : aborted).add(offset);
+                dueMs.put(offset, steps.nowMs() + waitMs);
             }
         }
         if (transaction) {
@@ -195,6 +204,9 @@ final class Simulation {
         broker.configure("g", "share.partition.max.record.locks", 100);
         broker.configure("g", "share.delivery.count.limit", deliveryLimit);
         broker.configure("g", "errors.deadletterqueue.topic.name", "dlq.jobs");
+        broker.configure("g", "share.retry.backoff.ms", waitMs);
+        broker.configure("g", "share.retry.backoff.max.ms", 4 * waitMs);
+        broker.configure("g", "share.delivery.delay.ms", waitMs);
         if (!leaders.isEmpty()) {
             Leader old = leaders.getLast();
             old.broker.brokers(planted == Planted.NO_LEASE ? 1 : 3);
@@ -266,6 +278,9 @@ final class Simulation {
                 for (long at = range.firstOffset(); at <= range.lastOffset(); at++) {
                     require(covered.contains(at), "no batch has the acquired offset " + at);
                     acquired(at);
+                    require(
+                            !present.contains(at) || dueMs.getOrDefault(at, 0L) <= steps.nowMs(),
+                            "delivered early: " + at);
                     types.put(at, !present.contains(at) ? GAP : uniform ? usual : type());
                 }
             }
@@ -309,15 +324,19 @@ final class Simulation {
                 }
                 from.locks.put(offset, type == RENEW ? expiryMs : 0);
             });
+            long sentMs = steps.nowMs();
             var _ =
                     from.deliveries
                             .acknowledge("g", id, PARTITION, ranges(types), true)
-                            .whenComplete((_, failure) -> responded(from, types, failure));
+                            .whenComplete((_, failure) -> responded(from, types, sentMs, failure));
         }
 
-        private void responded(Leader from, Map<Long, Byte> types, Throwable failure) {
+        private void responded(Leader from, Map<Long, Byte> types, long sentMs, Throwable failure) {
             if (failure == null) {
                 types.forEach((offset, type) -> {
+                    if (type == RELEASE) {
+                        dueMs.put(offset, sentMs + waitMs);
+                    }
                     if ((type == ACCEPT || type == REJECT) && offset >= log.startOffset()) {
                         confirmed.add(offset);
                     }

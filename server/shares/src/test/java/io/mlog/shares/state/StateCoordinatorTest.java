@@ -110,6 +110,19 @@ class StateCoordinatorTest implements StateLogs {
     }
 
     @Test
+    void theMarkOfAWaitingRecordSurvivesARestartAndYieldsToKafkasStates() {
+        start();
+        writeRanges(KEY, 0, List.of(range(0, (byte) -40), range(1, (byte) -1))).join();
+        writeRanges(KEY, 0, List.of(range(1, RecordState.AVAILABLE.id()))).join();
+
+        restart(NEVER_MS);
+
+        assertThat(eventually(() -> client.read(KEY, 1)).stateBatches())
+                .extracting(batch -> (int) batch.deliveryState())
+                .containsExactly(-40, 0);
+    }
+
+    @Test
     void anUncommittedTailIsLoadedAndServedOnceItIsCommitted() {
         start();
         log.hold(true);
@@ -409,13 +422,21 @@ class StateCoordinatorTest implements StateLogs {
     private CompletableFuture<?> write(StateKey key, long startOffset, long... accepted) {
         List<StateBatch> batches =
                 LongStream.of(accepted)
-                        .mapToObj(at ->
-                                new StateBatch()
-                                        .setFirstOffset(at)
-                                        .setLastOffset(at)
-                                        .setDeliveryState(RecordState.ACKNOWLEDGED.id())
-                                        .setDeliveryCount((short) 1))
+                        .mapToObj(at -> range(at, RecordState.ACKNOWLEDGED.id()))
                         .toList();
+        return writeRanges(key, startOffset, batches);
+    }
+
+    private static StateBatch range(long offset, byte state) {
+        return new StateBatch()
+                .setFirstOffset(offset)
+                .setLastOffset(offset)
+                .setDeliveryState(state)
+                .setDeliveryCount((short) 1);
+    }
+
+    private CompletableFuture<?> writeRanges(
+            StateKey key, long startOffset, List<StateBatch> batches) {
         return client.write(
                 key,
                 new PartitionData()

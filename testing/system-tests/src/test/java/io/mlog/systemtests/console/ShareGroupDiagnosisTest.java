@@ -3,6 +3,8 @@ package io.mlog.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
+import io.mlog.client.ConnectionConfig;
+import io.mlog.client.ShareConsumer;
 import io.mlog.console.Console;
 import io.mlog.console.clients.ClientPool;
 import io.mlog.fixtures.Await;
@@ -160,6 +162,45 @@ class ShareGroupDiagnosisTest {
                     .accessible()
                     .follow("View the record at offset 0 of prints-0")
                     .see("jammed");
+        }
+    }
+
+    @Test
+    void whySuggestsABackoffThatAppliesToKafkasConsumer() throws Exception {
+        prepare("hasty", "calls", "first", "second", "third");
+        configure("hasty", "share.delivery.count.limit", "2");
+        try (Worker worker = new Worker("hasty", "caller", "calls")) {
+            worker.failRepeatedly(2);
+            runSuggestion(why("hasty"), "To let records");
+            assertThat(why("hasty")).doesNotContain("no retry backoff");
+            configure("hasty", "share.retry.backoff.ms", "3600000");
+            worker.failRepeatedly(1);
+
+            assertThat(worker.receive().value()).isEqualTo("third");
+            awaitWhy("hasty", "1 record is waiting: 1 for a retry");
+        }
+    }
+
+    @Test
+    void theConsoleShowsWaitingRecords() throws Exception {
+        String group = "<img src=y onerror=window.ran=1>";
+        prepare(group, "reminders", "failing");
+        try (ShareConsumer worker =
+                        ShareConsumer.connect(
+                                ConnectionConfig.builder().addresses(broker.address()).build(),
+                                group,
+                                "reminders");
+                Browser browser = new Browser()) {
+            worker.release(worker.poll(LIMIT, 1), Duration.ofHours(1));
+            configure(group, "share.delivery.delay.ms", "3600000");
+            admin.produce(new TopicPartition("reminders", 0), NewRecord.of("later"));
+
+            browser.visit("http://" + broker.address() + "/topics/reminders/partitions")
+                    .follow(group)
+                    .see("1 waiting for a retry · 1 delayed")
+                    .see("none, retry in")
+                    .play("noMarkupRan")
+                    .accessible();
         }
     }
 

@@ -338,6 +338,30 @@ final class WorkerRoutesTest {
                 () -> JsonRpc.call(broker.rpcPort(), describe).contains("\"members\":[]"));
     }
 
+    @Test
+    void aReleaseWaitsForItsOwnDelayOrForTheBackoff() throws Exception {
+        configure("retries", "share.retry.backoff.ms", "3600000");
+        Worker worker = queue("retries", "backoff\nlong\nshort");
+        List<JsonNode> jobs = worker.receive("limit=3").records();
+        for (String invalid :
+                List.of(
+                        "release?delay=25h",
+                        "release?delay=-1",
+                        "release?delay=",
+                        "accept?delay=1")) {
+            assertThat(worker.send(invalid, jobs).expect(400).body()).contains("'delay'");
+        }
+
+        worker.send("release", jobs.get(0)).expect(200);
+        worker.send("release?delay=2h", jobs.get(1)).expect(200);
+        worker.send("release?delay=50ms", jobs.get(2)).expect(200);
+
+        assertThat(worker.receive("limit=3").values()).containsExactly("short");
+        configure("retries", "share.retry.backoff.ms", "0");
+        assertThat(worker.receive("limit=3").values()).containsExactly("backoff");
+        assertThat(deliveries("retries")).contains("\"inBackoff\":1");
+    }
+
     private static Worker queue(String topic, String lines) throws Exception {
         produce(topic, lines);
         return new Worker(web, topic);

@@ -21,6 +21,8 @@ final class ShareJson {
                     new Count("inFlight", Deliveries::inFlight),
                     new Count("awaitingRedelivery", Deliveries::awaitingRedelivery),
                     new Count("awaitingDeadLetter", Deliveries::awaitingDeadLetter),
+                    new Count("inBackoff", Deliveries::inBackoff),
+                    new Count("delayed", Deliveries::delayed),
                     new Count("redeliveries", Deliveries::redeliveries),
                     new Count("deadLettered", Deliveries::deadLettered),
                     new Count("discarded", Deliveries::discarded));
@@ -76,6 +78,7 @@ final class ShareJson {
         object.put("deliveryCount", record.deliveryCount());
         object.put("memberId", record.memberId());
         object.put("lockRemainingMs", record.lockRemainingMs());
+        object.put("retryInMs", record.retryInMs());
         return object;
     }
 }

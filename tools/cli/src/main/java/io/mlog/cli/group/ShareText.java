@@ -47,7 +47,11 @@ final class ShareText {
 
     /** The partitions, the dead-letter topic and the unfinished records of a group. */
     static String deliveries(ShareProgress share) {
-        return partitions(share) + "\n" + line(deadLetterTopic(share)) + unfinished(share);
+        return partitions(share)
+                + "\n"
+                + waiting(share)
+                + line(deadLetterTopic(share))
+                + unfinished(share);
     }
 
     private static String partitions(ShareProgress share) {
@@ -66,7 +70,8 @@ final class ShareText {
                         "IN FLIGHT",
                         "REDELIVERIES",
                         "DEAD LETTERS",
-                        "DISCARDED");
+                        "DISCARDED",
+                        "WAITING");
         StringBuilder notes = new StringBuilder();
         for (ShareProgress.Partition each : share.partitions()) {
             table.row(
@@ -77,7 +82,8 @@ final class ShareText {
                     count(each, Deliveries::inFlight),
                     count(each, Deliveries::redeliveries),
                     count(each, Deliveries::deadLettered),
-                    count(each, Deliveries::discarded));
+                    count(each, Deliveries::discarded),
+                    count(each, Deliveries::waiting));
             each.error()
                     .or(() -> each.deliveries().flatMap(Deliveries::problem))
                     .ifPresent(note -> notes.append(line(each.partition() + ": " + note)));
@@ -91,6 +97,16 @@ final class ShareText {
                 .deliveries()
                 .map(deliveries -> Long.toString(count.applyAsLong(deliveries)))
                 .orElse(NONE);
+    }
+
+    private static String waiting(ShareProgress share) {
+        return share.total(Deliveries::waiting) == 0
+                ? ""
+                : line(
+                        "waiting: %s for a retry, %s for the delivery delay"
+                                .formatted(
+                                        total(share, Deliveries::inBackoff),
+                                        total(share, Deliveries::delayed)));
     }
 
     private static String deadLetterTopic(ShareProgress share) {
@@ -118,7 +134,8 @@ final class ShareText {
                         "UNFINISHED OFFSET",
                         "DELIVERY",
                         "HELD BY",
-                        "LOCK EXPIRES IN");
+                        "LOCK EXPIRES IN",
+                        "RETRY IN");
         for (ShareProgress.Partition each : share.partitions()) {
             for (Unfinished record :
                     each.deliveries().map(Deliveries::unfinished).orElse(List.of())) {
@@ -128,12 +145,15 @@ final class ShareText {
                         record.offset(),
                         record.deliveryCount() + " of " + count(each, Deliveries::deliveryLimit),
                         record.memberId().orElse(NONE),
-                        record.memberId().isPresent()
-                                ? Math.ceilDiv(record.lockRemainingMs(), 1000) + " s"
-                                : NONE);
+                        record.memberId().isPresent() ? seconds(record.lockRemainingMs()) : NONE,
+                        record.retryInMs() > 0 ? seconds(record.retryInMs()) : NONE);
             }
         }
         return "\n" + table.text();
+    }
+
+    private static String seconds(long ms) {
+        return Math.ceilDiv(ms, 1000) + " s";
     }
 
     private static String line(String text) {

@@ -32,7 +32,10 @@ class ShareTextTest {
                     Optional.empty(),
                     List.of(
                             new Unfinished(17, 4, Optional.of("m\033"), 11_200),
-                            new Unfinished(19, 2, Optional.empty(), 0)));
+                            new Unfinished(19, 2, Optional.empty(), 0, 4_500)),
+                    1,
+                    20,
+                    0);
     private static final ShareProgress SHARE =
             new ShareProgress(
                     List.of(
@@ -49,17 +52,18 @@ class ShareTextTest {
         assertThat(ShareText.deliveries(SHARE))
                 .isEqualTo(
                         """
-                        TOPIC  PARTITION  START OFFSET  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD LETTERS  DISCARDED
-                        jobs   0          17            40       3          6             7             8
-                        jobs   1          -             -        -          -             -             -
-                        jobs   2          9             -        -          -             -             -
+                        TOPIC  PARTITION  START OFFSET  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD LETTERS  DISCARDED  WAITING
+                        jobs   0          17            40       3          6             7             8          21
+                        jobs   1          -             -        -          -             -             -          -
+                        jobs   2          9             -        -          -             -             -          -
                         jobs-2: no leader
 
+                        waiting: 1+ for a retry, 20+ for the delivery delay
                         dead-letter topic: dlq.\\u000a (does not exist); 2 records not written yet
 
-                        TOPIC  PARTITION  UNFINISHED OFFSET  DELIVERY  HELD BY  LOCK EXPIRES IN
-                        jobs   0          17                 4 of 5    m\\u001b  12 s
-                        jobs   0          19                 2 of 5    -        -
+                        TOPIC  PARTITION  UNFINISHED OFFSET  DELIVERY  HELD BY  LOCK EXPIRES IN  RETRY IN
+                        jobs   0          17                 4 of 5    m\\u001b  12 s             -
+                        jobs   0          19                 2 of 5    -        -                5 s
                         """);
     }
 
@@ -91,7 +95,8 @@ class ShareTextTest {
                 .startsWith("{\"group\":\"workers\",\"groupType\":\"share\",\"state\":\"Empty\",")
                 .contains(
                         "{\"topic\":\"jobs\",\"partition\":0,\"offset\":17,\"end\":null,\"lag\":40,\"committedAtMs\":-1,\"memberId\":null,\"backlog\":40,\"inFlight\":3,",
-                        "{\"offset\":19,\"deliveryCount\":2,\"memberId\":null,\"lockRemainingMs\":0}",
+                        "{\"offset\":19,\"deliveryCount\":2,\"memberId\":null,\"lockRemainingMs\":0,\"retryInMs\":4500}",
+                        "\"inBackoff\":1,\"delayed\":20,",
                         "\"partition\":1,\"offset\":null,",
                         "\"error\":\"no leader\"",
                         "\"redeliveries\":6,\"deadLettered\":7,\"discarded\":8,\"complete\":false,\"deadLetterTopic\":\"dlq.\\n\",\"deadLetterTopicState\":\"MISSING\"");

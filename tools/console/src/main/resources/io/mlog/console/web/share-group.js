@@ -22,7 +22,9 @@ export function shareVerdict({ known, records, waitingMs, share }) {
   if (!known) return `Share group · ${share.complete ? 'Nothing fetched yet' : 'Backlog unknown'}`;
   const age = waitingMs ? ` (${duration(waitingMs)})` : '';
   const backlog = `Backlog: ${share.complete ? '' : 'at least '}${plural(records, 'record')}${age}`;
-  return `Share group · ${backlog} · ${number(share.inFlight)} in flight · ${plural(share.redeliveries, 'redelivery', 'redeliveries')}`;
+  const retries = share.inBackoff ? ` · ${number(share.inBackoff)} waiting for a retry` : '';
+  const delayed = share.delayed ? ` · ${number(share.delayed)} delayed` : '';
+  return `Share group · ${backlog} · ${number(share.inFlight)} in flight${retries}${delayed} · ${plural(share.redeliveries, 'redelivery', 'redeliveries')}`;
 }
 
 const nameOf = ({ topic, partition }) => `${topic}-${partition}`;
@@ -36,12 +38,14 @@ const PARTITION_COLUMNS = [
   ['Time lag', ({ progress: { deliveries }, waitingMs }) => html`
     <${Behind} known=${!!deliveries} records=${deliveries?.backlog} waitingMs=${waitingMs} />`, 'number wide', 'waitingMs'],
   ['In flight', count('inFlight'), 'number', 'inFlight'],
-  ['Redeliveries', count('redeliveries'), 'number', 'redeliveries'],
+  ['Waiting', ({ progress: { deliveries } }) => (deliveries ? number(deliveries.inBackoff + deliveries.delayed) : '–'), 'number', 'waiting'],
+  ['Redeliveries', count('redeliveries'), 'number wide', 'redeliveries'],
   ['Dead letters', count('deadLettered'), 'number wide', 'deadLettered'],
   ['Discarded', count('discarded'), 'number wide', 'discarded'],
 ];
 
-function holder({ record: { memberId }, member }) {
+function holder({ record: { memberId, retryInMs }, member }) {
+  if (retryInMs) return html`<span class="quiet">none, retry in ${duration(retryInMs)}</span>`;
   if (memberId === null) return html`<span class="quiet">none</span>`;
   if (!member) return html`${memberId} <span class="quiet">(not a member)</span>`;
   return html`${member.id || 'a client'} at ${member.host} <span class="quiet">(${memberId})</span>`;
