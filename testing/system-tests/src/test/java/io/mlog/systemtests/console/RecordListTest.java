@@ -125,12 +125,11 @@ final class RecordListTest {
                 .unfold("Columns and formats")
                 .play("choose", "Value format", "text")
                 .play("firstCells", "hex c3 a9 21", "·······A")
-                .play("choose", "Value format", "uuid")
-                .see("00 00 41")
-                .unfold("0@0")
-                .see("a binary UUID has 16 bytes, not 8")
                 .play("choose", "Value format", "integer")
                 .play("firstRecords", "65");
+        browser.open("/topics/counts/record?offset=0&valueFormat=uuid")
+                .see("00 00 41")
+                .see("a binary UUID has 16 bytes, not 8");
         browser.open("/topics/counts/record?offset=0&valueFormat=integer")
                 .press("Edit and resend…")
                 .press("Produce")

@@ -46,13 +46,15 @@ export function Records({ topic, summary }) {
       ${search.busy && !query.follow && html`<button onClick=${search.stop}>Stop</button>`}
       ${!search.busy && search.records.length > 0 && html`<${Download} query=${query} />`}
     </div>
-    ${search.records.length > 0 && html`
-      <div class="row heads wide" aria-hidden="true">
-        <span>Timestamp</span><span>Partition@offset</span><span>Key</span>
-        ${(search.columns.length ? search.columns : ['Value']).map(name => html`<span title=${name}>${name}</span>`)}
-      </div>`}
-    <div class="records" onKeyDown=${moveFocus}>${search.records.map(record => html`
-      <${Row} key="${record.partition}@${record.offset}" query=${query} columns=${search.columns} record=${record} />`)}
+    <div class="record-list">
+      ${search.records.length > 0 && html`
+        <div class="row heads wide" aria-hidden="true">
+          <span>Timestamp</span><span>Partition@offset</span><span>Key</span>
+          ${(search.columns.length ? search.columns : ['Value']).map(name => html`<span title=${name}>${name}</span>`)}
+        </div>`}
+      <div class="records" onKeyDown=${moveFocus}>${search.records.map(record => html`
+        <${Row} key="${record.partition}@${record.offset}" query=${query} columns=${search.columns} record=${record} />`)}
+      </div>
     </div>
     ${search.left !== 0 && !query.follow && html`
       <p><button aria-disabled=${search.busy} onClick=${search.more}>Search ${query.oldest ? 'newer' : 'older'} records</button></p>`}`;
@@ -133,7 +135,7 @@ function SearchForm({ query, records, onAgain }) {
   return html`
     <form ref=${form} role="search" onSubmit=${submit}>
       <div class="fields">
-        <${Field} label="Key equals" name="key" />
+        <${Field} label="Key equals" name="key" placeholder=${query.hex ? 'hexadecimal' : ''} />
         <${Field} label="Contains" name="text" />
         <${Field} label="Where" name="where" spellcheck=${false} placeholder="total > 100 and not ship.city = Lyon" />
         <div class="buttons">
