@@ -15,6 +15,7 @@ import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,11 @@ public final class Inspector {
     /** Returns the topics, sorted by name, with totals across their partition leaders. */
     public List<DescribeLoad.Topic> topics() {
         return Survey.topics(nodes());
+    }
+
+    /** Like {@link #topics()}, but omits the brokers that do not respond within {@code limit}. */
+    public List<DescribeLoad.Topic> topics(Duration limit) {
+        return Survey.topics(new LiveNodes(caller, limit.toMillis()));
     }
 
     /**

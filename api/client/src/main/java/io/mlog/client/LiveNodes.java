@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The nodes that were alive a moment ago. A question about partitions goes to all of them, and each
@@ -21,8 +22,15 @@ final class LiveNodes {
 
     private final ClusterCaller caller;
     private final List<DescribeCluster.Node> nodes;
+    private final long limitMs;
 
     LiveNodes(ClusterCaller caller) {
+        this(caller, Limits.LONGEST.toMillis());
+    }
+
+    /** Gives each broker at most {@code limitMs} for a request, including the time to connect. */
+    LiveNodes(ClusterCaller caller, long limitMs) {
+        this.limitMs = limitMs;
         this.caller = caller;
         this.nodes =
                 caller.await(
@@ -90,6 +98,12 @@ final class LiveNodes {
                         caller.requestDeadline().allowedMs(),
                         node.state().equals("up") ? NODE_MS : ClusterQueries.NODE_MS);
         return caller.onLoop(() -> caller.once(node.addr(), request, timeoutMs))
+                .completeOnTimeout(
+                        ErrorResponse.of(
+                                ErrorCode.BROKER_NOT_AVAILABLE,
+                                node.id() + " did not respond in time at " + node.addr()),
+                        limitMs,
+                        TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
                         throw new MlogException(

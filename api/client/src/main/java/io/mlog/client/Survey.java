@@ -8,6 +8,7 @@ import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListGroups;
+import io.mlog.protocol.TopicHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,9 @@ public record Survey(
                 one.written() + other.written(),
                 one.bytes() + other.bytes(),
                 one.remoteBytes() + other.remoteBytes(),
-                Math.max(one.uploadLagMs(), other.uploadLagMs()));
+                Math.max(one.uploadLagMs(), other.uploadLagMs()),
+                Optional.of(TopicHealth.reported(one).worse(TopicHealth.reported(other)).word()),
+                one.retention().or(other::retention));
     }
 
     private static Finding groupsUnknown(String sentence) {

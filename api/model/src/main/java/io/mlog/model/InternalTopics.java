@@ -31,6 +31,11 @@ public final class InternalTopics {
         return NAMES.contains(topic);
     }
 
+    /** Whether the topic is an internal topic, or has the default name of the schemas topic. */
+    public static boolean storesClusterState(String topic) {
+        return contains(topic) || topic.equals(InternalTopic.SCHEMAS.defaultName());
+    }
+
     /**
      * Rejects a client operation on an internal topic.
      *

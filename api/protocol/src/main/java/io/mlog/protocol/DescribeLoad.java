@@ -1,8 +1,11 @@
 package io.mlog.protocol;
 
 import java.util.List;
+import java.util.Optional;
 
-/** Returns the size of every topic, counting only the partitions that the broker leads. */
+/**
+ * Returns the size and health of every topic, counting only the partitions that the broker leads.
+ */
 public final class DescribeLoad {
 
     private DescribeLoad() {}
@@ -32,6 +35,9 @@ public final class DescribeLoad {
      * @param bytes the size of the leaders' logs on their local disks
      * @param remoteBytes the size of the records in the remote store; some of them are also local
      * @param uploadLagMs the longest time for which a committed record has waited for its upload
+     * @param health the worst state of the led and the leaderless partitions: healthy, unknown,
+     *     under-replicated, log-error, under-min-isr or offline
+     * @param retention empty without DESCRIBE_CONFIGS on the topic
      */
     public record Topic(
             String name,
@@ -42,7 +48,34 @@ public final class DescribeLoad {
             long written,
             long bytes,
             @OmitDefault long remoteBytes,
-            @OmitDefault long uploadLagMs) {
+            @OmitDefault long uploadLagMs,
+            Optional<String> health,
+            Optional<Retention> retention) {
+        /** A topic whose health and retention are not known. */
+        public Topic(
+                String name,
+                int partitions,
+                int replicas,
+                int led,
+                long records,
+                long written,
+                long bytes,
+                long remoteBytes,
+                long uploadLagMs) {
+            this(
+                    name,
+                    partitions,
+                    replicas,
+                    led,
+                    records,
+                    written,
+                    bytes,
+                    remoteBytes,
+                    uploadLagMs,
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
         /** A topic that does not use the remote store. */
         public Topic(
                 String name,
@@ -53,6 +86,24 @@ public final class DescribeLoad {
                 long written,
                 long bytes) {
             this(name, partitions, replicas, led, records, written, bytes, 0, 0);
+        }
+    }
+
+    /**
+     * The effective configs that decide how long records are kept.
+     *
+     * @param ms {@code retention.ms}; -1 for no limit
+     * @param bytes {@code retention.bytes}, which applies to each partition; -1 for no limit
+     */
+    public record Retention(String cleanupPolicy, long ms, long bytes) {
+        /** Whether the time and size limits apply. */
+        public boolean deletes() {
+            return cleanupPolicy.contains("delete");
+        }
+
+        /** Whether the topic is compacted. */
+        public boolean compacts() {
+            return cleanupPolicy.contains("compact");
         }
     }
 }

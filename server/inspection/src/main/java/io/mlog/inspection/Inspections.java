@@ -2,12 +2,8 @@ package io.mlog.inspection;
 
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.DiskReport;
-import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.model.OffsetGap;
-import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.DescribeBalance;
@@ -21,7 +17,6 @@ import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.Search;
 import io.mlog.services.Backlog;
 import io.mlog.services.Caller;
-import io.mlog.services.LogSummary;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.SchemaService;
@@ -211,14 +206,7 @@ public final class Inspections {
 
     /** Adds up the size of each topic that the caller may see. */
     public CompletableFuture<DescribeLoad.Response> load(Caller caller) {
-        return on(
-                sums,
-                () ->
-                        new DescribeLoad.Response(
-                                services.topics().metadata().topicsByName().values().stream()
-                                        .filter(topic -> caller.sees(topic.name()))
-                                        .map(this::sizeOf)
-                                        .toList()));
+        return on(sums, () -> new LoadLookup(services, caller).run());
     }
 
     /** Turns the balancer's status into a response. */
@@ -247,38 +235,6 @@ public final class Inspections {
                             report.replicaRoom(),
                             replicas);
                 });
-    }
-
-    private DescribeLoad.Topic sizeOf(TopicImage topic) {
-        int led = 0;
-        long records = 0;
-        long written = 0;
-        long bytes = 0;
-        long remoteBytes = 0;
-        long uploadLagMs = 0;
-        for (PartitionImage partition : topic.partitions()) {
-            LogSummary log = logs.summary(topic, partition.partition()).orElse(null);
-            if (log != null) {
-                led++;
-                List<OffsetGap> gaps =
-                        logs.gaps(new TopicPartition(topic.name(), partition.partition()));
-                records += OffsetGap.records(gaps, log.logStartOffset(), log.highWatermark());
-                written += log.highWatermark();
-                bytes += log.sizeBytes();
-                remoteBytes += log.remoteBytes();
-                uploadLagMs = Math.max(uploadLagMs, log.uploadLagMs());
-            }
-        }
-        return new DescribeLoad.Topic(
-                topic.name(),
-                topic.partitions().size(),
-                topic.replicationFactor(),
-                led,
-                records,
-                written,
-                bytes,
-                remoteBytes,
-                uploadLagMs);
     }
 
     private static <T> CompletableFuture<T> on(Executor thread, Supplier<T> work) {

@@ -9,6 +9,7 @@ import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.PartitionOffset;
+import io.mlog.protocol.TopicHealth;
 import io.mlog.services.Caller;
 import io.mlog.services.PartitionStatus;
 import java.util.List;
@@ -141,7 +142,39 @@ final class LagAndVolumeTest {
         assertThat(broker.inspections.load(Caller.UNRESTRICTED).join().topics())
                 .containsExactly(
                         new DescribeLoad.Topic(
-                                "orders", 2, 3, 1, 2, 3, log.status().sizeBytes(), 0, 0));
+                                "orders",
+                                2,
+                                3,
+                                1,
+                                2,
+                                3,
+                                log.status().sizeBytes(),
+                                0,
+                                0,
+                                Optional.of("healthy"),
+                                Optional.of(new DescribeLoad.Retention("delete", 1000, -1))));
+    }
+
+    @Test
+    void aTopicIsAsHealthyAsItsWorstPartition() {
+        assertThat(health()).isEqualTo(TopicHealth.HEALTHY);
+        broker.addPartition("orders", 2, ALL, ALL);
+        assertThat(health())
+                .as("without the other leader's response")
+                .isEqualTo(TopicHealth.UNKNOWN);
+        broker.addPartition("orders", 1, ALL, List.of(1, 2));
+        assertThat(health()).isEqualTo(TopicHealth.UNDER_REPLICATED);
+        log.problem = "a corrupt batch";
+        assertThat(health()).isEqualTo(TopicHealth.LOG_ERROR);
+        broker.offlineNodes.add("n2");
+        assertThat(health()).isEqualTo(TopicHealth.UNDER_MIN_ISR);
+        broker.addPartition("orders", -1, ALL, ALL);
+        assertThat(health()).isEqualTo(TopicHealth.OFFLINE);
+    }
+
+    private TopicHealth health() {
+        return TopicHealth.of(
+                broker.inspections.load(Caller.UNRESTRICTED).join().topics().getFirst());
     }
 
     private static PartitionOffset at(int partition, long offset) {

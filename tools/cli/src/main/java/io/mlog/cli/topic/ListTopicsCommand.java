@@ -3,9 +3,15 @@ package io.mlog.cli.topic;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.ListTopics;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,11 +22,20 @@ import picocli.CommandLine.Spec;
 /** Lists all topics by name. */
 @Command(
         name = "list",
-        description = "List the topics.",
+        description = {
+            "List the topics with their size, retention and health.",
+            "SIZE is the size of the leaders' local logs. A size in RETENTION applies to each"
+                    + " partition. RETENTION requires the DESCRIBE_CONFIGS permission.",
+            "HEALTH is that of the worst partition: healthy, under-replicated, log-error,"
+                    + " under-min-isr or offline. It is unknown if a leader does not report it."
+                    + " 'mlog why topic NAME' explains the cause."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic list", "  mlog topic list --output json"})
 final class ListTopicsCommand implements Callable<Integer> {
+    private static final Duration BROKER_LIMIT = Duration.ofSeconds(3);
+
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
 
@@ -32,16 +47,40 @@ final class ListTopicsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<ListTopics.Topic> topics;
+        List<ListedTopic> topics;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            topics = admin.listTopics();
+            List<ListTopics.Topic> listed = admin.listTopics();
+            Map<String, DescribeLoad.Topic> loads = listed.isEmpty() ? Map.of() : loads(admin);
+            topics =
+                    listed.stream()
+                            .map(topic ->
+                                    new ListedTopic(
+                                            topic, Optional.ofNullable(loads.get(topic.name()))))
+                            .toList();
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
-            case PLAIN -> out.print(TopicText.list(topics));
-            case JSON -> topics.forEach(topic -> out.println(TopicJson.of(topic)));
+            case PLAIN -> out.print(ListedTopic.table(topics));
+            case JSON -> topics.forEach(topic -> out.println(topic.json()));
         }
         out.flush();
         return 0;
+    }
+
+    /**
+     * The names are still listed if only the bootstrap address is reachable, as through a tunnel.
+     */
+    private Map<String, DescribeLoad.Topic> loads(AdminClient admin) {
+        Map<String, DescribeLoad.Topic> loads = new HashMap<>();
+        try {
+            admin.inspect()
+                    .topics(connect.timeout().orElse(BROKER_LIMIT))
+                    .forEach(topic -> loads.put(topic.name(), topic));
+        } catch (MlogException e) {
+            connect.connection()
+                    .notices()
+                    .accept("size, retention and health are not available: " + e.reason());
+        }
+        return loads;
     }
 }

@@ -3,7 +3,6 @@ package io.mlog.cli.topic;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListReassignments;
-import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.Refusal;
 import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
@@ -12,16 +11,6 @@ import java.util.Map;
 /** The description of topics for scripts: the fields of the JSON RPC with the same names. */
 final class TopicJson {
     private TopicJson() {}
-
-    static String of(ListTopics.Topic topic) {
-        Map<String, Object> object = new LinkedHashMap<>();
-        object.put("name", topic.name());
-        object.put("topicId", topic.topicId());
-        object.put("partitions", topic.partitions());
-        object.put("replicas", topic.replicas());
-        object.put("leaderNodeId", topic.leaderNodeId());
-        return JsonText.of(object);
-    }
 
     static String of(ListReassignments.Move move) {
         Map<String, Object> object = new LinkedHashMap<>();

@@ -8,7 +8,6 @@ import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.ListReassignments;
-import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.Refusal;
 import java.util.List;
@@ -39,22 +38,6 @@ final class TopicText {
                         topic.configs().isEmpty()
                                 ? "default configuration"
                                 : Printable.of(new TreeMap<>(topic.configs()).toString()));
-    }
-
-    static String list(List<ListTopics.Topic> topics) {
-        if (topics.isEmpty()) {
-            return "no topics\n";
-        }
-        Table table =
-                new Table("TOPIC", "PARTITIONS", "REPLICATION FACTOR", "LEADER OF PARTITION 0");
-        for (ListTopics.Topic topic : topics) {
-            table.row(
-                    topic.name(),
-                    topic.partitions(),
-                    topic.replicas(),
-                    topic.leaderNodeId().orElse(NONE));
-        }
-        return table.text();
     }
 
     static String describe(DescribeTopic.Response topic, boolean all) {

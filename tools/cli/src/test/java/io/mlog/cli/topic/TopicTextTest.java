@@ -6,7 +6,6 @@ import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeTopic;
-import io.mlog.protocol.ListTopics;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -66,21 +65,6 @@ final class TopicTextTest {
                                                 new CreateTopic.Placement(
                                                         0, Optional.of("n"), List.of("n"))))))
                 .isEqualTo("created orders: 1 partition, 1 replica each");
-    }
-
-    @Test
-    void listIsATableOrSaysThatItIsEmpty() {
-        assertThat(TopicText.list(List.of())).isEqualTo("no topics\n");
-        assertThat(
-                        TopicText.list(
-                                List.of(
-                                        new ListTopics.Topic(
-                                                "a-long-name", ID, 3, 1, Optional.empty()))))
-                .isEqualTo(
-                        """
-                        TOPIC        PARTITIONS  REPLICATION FACTOR  LEADER OF PARTITION 0
-                        a-long-name  3           1                   -
-                        """);
     }
 
     @Test
