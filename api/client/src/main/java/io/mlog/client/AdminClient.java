@@ -15,6 +15,7 @@ import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterQuota;
+import io.mlog.protocol.AlterResources;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.BackUpCluster;
@@ -44,6 +45,7 @@ import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListReassignments;
+import io.mlog.protocol.ListResources;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.NewRecord;
@@ -408,6 +410,16 @@ public final class AdminClient implements AutoCloseable {
     /** Changes the settings of running brokers, or the configs of a group. */
     public AlterConfigs.Response alterConfigs(AlterConfigs.Request request) {
         return change(request);
+    }
+
+    /** Lists one page of topics, groups or cluster settings, with the configs that they set. */
+    public ListResources.Response listResources(ListResources.Request request) {
+        return read(request);
+    }
+
+    /** Makes or validates many changes, and returns those that failed. */
+    public List<AlterResources.Failure> alterResources(AlterResources.Request request) {
+        return (request.validateOnly() ? read(request) : change(request)).failures();
     }
 
     /** The users that have a password. */

@@ -117,7 +117,7 @@ final class ConfigHandler {
                                                         .toList())));
     }
 
-    private static ConfigChange change(String name, Optional<String> value) {
+    static ConfigChange change(String name, Optional<String> value) {
         return value.map(text -> new ConfigChange(name, ConfigChange.Operation.SET, text))
                 .orElseGet(() -> new ConfigChange(name, ConfigChange.Operation.DELETE, null));
     }

@@ -61,6 +61,8 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ShareRequests(services, limits, workers, memory).addTo(handlers);
         new TransactionHandler(services).addTo(handlers);
         new ConfigHandler(services).addTo(handlers);
+        new ResourceListing(services).addTo(handlers);
+        new ResourceChanges(services).addTo(handlers);
         new HistoryHandler(services.history()).addTo(handlers);
         new SecurityHandler(services.security()).addTo(handlers);
         handlers.on(Authenticate.Request.class, JsonRpc::authenticate);

@@ -23,6 +23,7 @@ import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.AlterQuota;
+import io.mlog.protocol.AlterResources;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.Authenticate;
@@ -76,6 +77,7 @@ import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListReassignments;
+import io.mlog.protocol.ListResources;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ListTransactions;
 import io.mlog.protocol.ListUsers;
@@ -250,6 +252,7 @@ final class RpcAccess {
                     caller.requireCluster(ALTER);
             // Their handlers leave out what the caller may not see.
             case ListTopics.Request _,
+                    ListResources.Request _,
                     DescribeLoad.Request _,
                     DescribeHistory.Request _,
                     DescribeLag.Request _,
@@ -257,6 +260,8 @@ final class RpcAccess {
                     ListGroupLags.Request _,
                     ListTransactions.Request _,
                     DescribeCluster.Request _ -> {}
+            // The services check each change.
+            case AlterResources.Request _ -> {}
             // The registry checks each subject.
             case CallSchemaRegistry.Request _ -> {}
             // What any client needs to begin.

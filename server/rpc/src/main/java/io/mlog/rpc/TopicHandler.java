@@ -75,7 +75,7 @@ final class TopicHandler {
                     "neither 'partitions' nor 'configs' is given: there is nothing to alter");
         }
         call.answerWhenDone(
-                altered(request, services.topics().by(call.caller())),
+                altered(request, services.topics().by(call.caller()), false),
                 topic ->
                         new AlterTopic.Response(
                                 topic.name(),
@@ -134,27 +134,29 @@ final class TopicHandler {
         }
     }
 
-    private static MlogException unknown(String topic) {
+    static MlogException unknown(String topic) {
         return new MlogException(
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic '" + topic + "'");
     }
 
-    private CompletableFuture<TopicImage> altered(AlterTopic.Request request, TopicChanges topics) {
+    static CompletableFuture<TopicImage> altered(
+            AlterTopic.Request request, TopicChanges topics, boolean validateOnly) {
         List<ConfigChange> changes =
                 request.configs().entrySet().stream()
                         .map(each -> change(each.getKey(), each.getValue()))
                         .toList();
         if (request.partitions().isEmpty()) {
-            return topics.alterConfigs(request.topic(), changes, false);
+            return topics.alterConfigs(request.topic(), changes, validateOnly);
         }
         int total = request.partitions().getAsInt();
         if (changes.isEmpty()) {
-            return topics.createPartitions(request.topic(), total, List.of(), false);
+            return topics.createPartitions(request.topic(), total, List.of(), validateOnly);
         }
         // Partitions cannot be removed again, so the configs are validated first.
         return topics.alterConfigs(request.topic(), changes, true)
-                .thenCompose(_ -> topics.createPartitions(request.topic(), total, List.of(), false))
-                .thenCompose(_ -> topics.alterConfigs(request.topic(), changes, false));
+                .thenCompose(_ ->
+                        topics.createPartitions(request.topic(), total, List.of(), validateOnly))
+                .thenCompose(_ -> topics.alterConfigs(request.topic(), changes, validateOnly));
     }
 
     private static ConfigChange change(String name, Optional<String> value) {

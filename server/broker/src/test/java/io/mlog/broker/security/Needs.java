@@ -181,6 +181,8 @@ final class Needs {
                     row("ListFindings", "DESCRIBE CLUSTER").as("with stop").with("stop", true),
                     row("ListTopics DescribeLoad DescribeLag DescribeHistory", "DESCRIBE TOPIC")
                             .listing(),
+                    row("ListResources", "DESCRIBE_CONFIGS TOPIC").listing(),
+                    row("AlterResources", "CREATE TOPIC").as("with CREATE_TOPIC"),
                     row("CreateTopic", "CREATE TOPIC"),
                     row("DeleteTopic DeleteRecords", "DELETE TOPIC"),
                     row("AlterTopic", "ALTER TOPIC", "ALTER_CONFIGS TOPIC")
