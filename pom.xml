@@ -68,6 +68,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <jackson.version>2.23.1</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -148,6 +149,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -3,6 +3,8 @@ package io.mlog.cli;
 import io.mlog.cli.access.AclCommand;
 import io.mlog.cli.access.QuotaCommand;
 import io.mlog.cli.access.UserCommand;
+import io.mlog.cli.apply.ApplyCommand;
+import io.mlog.cli.apply.ExportCommand;
 import io.mlog.cli.bench.BenchCommand;
 import io.mlog.cli.cluster.ClusterCommand;
 import io.mlog.cli.cluster.ConfigCommand;
@@ -80,6 +82,8 @@ public final class Mlog {
                     ContextCommand.tree(),
                     ClusterCommand.tree(),
                     CommandTree.of(ConfigCommand.class),
+                    CommandTree.of(ApplyCommand.class),
+                    CommandTree.of(ExportCommand.class),
                     RemoteCommand.tree(),
                     LinkCommand.tree(),
                     SecurityCommand.tree(),

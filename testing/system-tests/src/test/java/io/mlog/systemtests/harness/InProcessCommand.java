@@ -26,6 +26,8 @@ record InProcessCommand(List<String> words) {
                     "transaction",
                     "schema",
                     "cluster",
+                    "apply",
+                    "export",
                     "config",
                     "security",
                     "user",

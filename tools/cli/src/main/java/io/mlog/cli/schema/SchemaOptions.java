@@ -1,13 +1,12 @@
 package io.mlog.cli.schema;
 
 import io.mlog.cli.terminal.Terminal;
+import io.mlog.cli.terminal.TextFile;
 import io.mlog.console.registry.Schema;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -93,11 +92,12 @@ final class SchemaOptions {
                                 wrong(
                                         "the schema type of %s is unknown: add --type avro, protobuf or json"
                                                 .formatted(name)));
-        try (InputStream in = path.equals(STDIN) ? System.in : new FileInputStream(path)) {
-            return new Schema(chosen.name(), references, SchemaText.read(in, name));
-        } catch (FileNotFoundException e) {
-            throw new IOException("cannot read " + e.getMessage(), e);
-        }
+        return new Schema(
+                chosen.name(),
+                references,
+                path.equals(STDIN)
+                        ? TextFile.SCHEMA.read(System.in, name)
+                        : TextFile.SCHEMA.read(Path.of(path)));
     }
 
     /** Adds a hint to the rejection of a file named *.json that looks like an Avro record. */

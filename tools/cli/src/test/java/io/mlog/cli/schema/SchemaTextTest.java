@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.cli.terminal.TextFile;
 import io.mlog.console.registry.Schema;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -45,6 +46,6 @@ class SchemaTextTest {
     }
 
     private static String read(byte[] bytes) throws IOException {
-        return SchemaText.read(new ByteArrayInputStream(bytes), "a.avsc");
+        return TextFile.SCHEMA.read(new ByteArrayInputStream(bytes), "a.avsc");
     }
 }

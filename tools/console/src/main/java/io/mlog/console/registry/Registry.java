@@ -9,9 +9,11 @@ import io.mlog.services.text.ClosestName;
 import io.mlog.services.text.JsonText;
 import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -56,6 +58,25 @@ public final class Registry {
         String uri =
                 "/schemas?latestOnly=true"
                         + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
+        forEach(uri, json -> action.accept(SubjectVersion.read(json)));
+    }
+
+    /**
+     * Passes every version with its indented text to {@code action}, and whether it has metadata or
+     * rules.
+     */
+    public void forEachVersion(BiConsumer<SubjectVersion, Boolean> action) {
+        forEach(
+                "/schemas?format=pretty",
+                json ->
+                        action.accept(
+                                SubjectVersion.read(json),
+                                json.optional("metadata")
+                                        .or(() -> json.optional("ruleSet"))
+                                        .isPresent()));
+    }
+
+    private void forEach(String uri, Consumer<JsonValue> action) {
         int offset = 0;
         int limit = PAGE;
         while (true) {
@@ -65,7 +86,7 @@ public final class Registry {
                 limit /= 2;
                 continue;
             }
-            List<SubjectVersion> page = reply.result().list(SubjectVersion::read);
+            List<JsonValue> page = reply.result().list(each -> each);
             page.forEach(action);
             if (page.size() < limit) {
                 return;
@@ -207,6 +228,39 @@ public final class Registry {
         if (!reply.is(Reply.NO_OWN_LEVEL, Reply.NO_SUBJECT)) {
             reply.result();
         }
+    }
+
+    /** Removes a subject's level, and keeps the other fields of its configuration. */
+    public void resetOnlyLevel(String subject) {
+        Map<?, ?> own = new HashMap<>(config(subject));
+        resetLevel(Optional.of(subject));
+        own.remove("compatibilityLevel");
+        Map<?, ?> inherited = config(subject);
+        own.entrySet().removeIf(field -> field.getValue().equals(inherited.get(field.getKey())));
+        if (!own.isEmpty()) {
+            call("PUT", configPath(Optional.of(subject)), JsonText.of(own)).result();
+        }
+    }
+
+    /** Whether the subject has the compatibility policy LENIENT. */
+    public boolean isLenient(String subject) {
+        return config(subject).get("compatibilityPolicy") instanceof String policy
+                && policy.equalsIgnoreCase("LENIENT");
+    }
+
+    private Map<?, ?> config(String subject) {
+        return (Map<?, ?>)
+                get(configPath(Optional.of(subject)) + "?defaultToGlobal=true").result().value();
+    }
+
+    /** The mode that applies to a subject, or the global mode. */
+    public String mode(Optional<String> subject) {
+        return get("/mode"
+                        + subject.map(name -> "/" + segment(name)).orElse("")
+                        + "?defaultToGlobal=true")
+                .result()
+                .field("mode")
+                .text();
     }
 
     /** A question such as {@code ; did you mean 'orders-value'?}, or nothing. */

@@ -1,0 +1,165 @@
+package io.mlog.cli.apply;
+
+import io.mlog.cli.terminal.Confirmation;
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Failure;
+import io.mlog.cli.terminal.Terminal;
+import io.mlog.cli.terminal.TextFile;
+import io.mlog.client.AdminClient;
+import io.mlog.console.registry.Registry;
+import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
+import io.mlog.protocol.ListResources;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Makes a cluster match a YAML file. */
+@Command(
+        name = "apply",
+        description = "Make topics, configs, ACLs, quotas and schemas match a YAML file.",
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog export --prefix shop. > shop.yaml",
+            "  mlog apply -f shop.yaml --dry-run",
+            "  mlog apply -f shop.yaml --prune"
+        })
+public final class ApplyCommand implements Callable<Integer> {
+    private static final String STDIN = "-";
+    private static final String UNCHANGED = "nothing was changed";
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private Confirmation confirmation = new Confirmation();
+
+    @Option(
+            names = {"-f", "--file"},
+            required = true,
+            paramLabel = "FILE",
+            description = "File in the format of 'mlog export', or - for standard input.")
+    private String file = STDIN;
+
+    @Option(
+            names = "--dry-run",
+            description = "Validate the file and print the diff, but change nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--prune",
+            description =
+                    "Also delete what the file lacks, within the sections and prefixes that it"
+                            + " declares.")
+    private boolean prune;
+
+    @Override
+    public Integer call() throws IOException {
+        TextFile reader = new TextFile("YAML file", YamlReader.MAX_BYTES);
+        String text =
+                file.equals(STDIN)
+                        ? reader.read(System.in, "standard input")
+                        : reader.read(Path.of(file));
+        Problems problems = new Problems();
+        Manifest manifest = new ManifestReader(Path.of(file), problems).read(text);
+        if (prune && problems.isEmpty() && manifest.prefixes().all().isEmpty()) {
+            problems.add(
+                    manifest.lineOf(Manifest.PREFIXES),
+                    "--prune needs the names that the file owns: check that the file is complete, and end it with a line such as 'prefixes: [shop.]', or 'prefixes: [\"\"]' for all names");
+        }
+        if (!problems.isEmpty()) {
+            return fail(problems, UNCHANGED);
+        }
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            return apply(manifest, admin, problems);
+        } catch (MlogException e) {
+            throw Resources.explained(e);
+        }
+    }
+
+    private int apply(Manifest manifest, AdminClient admin, Problems problems) {
+        PrintWriter out = spec.commandLine().getOut();
+        Plan plan = plan(manifest, admin, problems);
+        plan.validate(admin);
+        if (!problems.isEmpty()) {
+            return fail(problems, UNCHANGED);
+        }
+        plan.lines().forEach(out::println);
+        String changes = Plural.of(plan.size(), "change");
+        if (plan.size() == 0 || dryRun) {
+            out.println(plan.size() == 0 ? "no changes" : "dry run: " + changes + " planned");
+            return 0;
+        }
+        if (plan.needsConfirmation()) {
+            if (!confirmation.ask(connect, admin)) {
+                return 1;
+            }
+            // The question may have been open for a long time.
+            if (Terminal.is(Terminal.Stream.IN)
+                    && (!plan(manifest, admin, problems).lines().equals(plan.lines())
+                            || !problems.isEmpty())) {
+                return fail(
+                        problems,
+                        "the diff is outdated, so " + UNCHANGED + ": run the command again");
+            }
+        }
+        try {
+            plan.run(admin);
+        } catch (MlogException e) {
+            return fail(
+                    problems,
+                    "%s; applied at least %d of %s: run the command again to continue"
+                            .formatted(
+                                    Failure.describe(Resources.explained(e)),
+                                    plan.applied(),
+                                    changes));
+        }
+        if (!problems.isEmpty()) {
+            return fail(
+                    problems,
+                    "applied %d of %s: correct the error, and run the command again to continue"
+                            .formatted(plan.applied(), changes));
+        }
+        out.println("applied " + changes);
+        return 0;
+    }
+
+    private Plan plan(Manifest manifest, AdminClient admin, Problems problems) {
+        Plan plan = new Plan(problems, prune);
+        new TopicPlanner(
+                        manifest,
+                        plan,
+                        Resources.read(admin, ListResources.Kind.TOPIC),
+                        Resources.read(admin, ListResources.Kind.CLUSTER))
+                .plan();
+        BiConsumer<String, Runnable> section =
+                (name, planner) -> {
+                    if (manifest.declares(name)) {
+                        problems.check(manifest.lineOf(name), planner);
+                    }
+                };
+        AccessPlanner access = new AccessPlanner(manifest, plan, admin);
+        section.accept(Manifest.GROUPS, new GroupPlanner(manifest, plan, admin)::planConfigs);
+        section.accept(
+                manifest.declares(Manifest.SCHEMAS)
+                        ? Manifest.SCHEMAS
+                        : Manifest.SCHEMA_COMPATIBILITY,
+                () -> new SchemaPlanner(manifest, plan, new Registry(admin.schemas())).plan());
+        section.accept(Manifest.QUOTAS, access::planQuotas);
+        section.accept(Manifest.ACLS, access::planAcls);
+        return plan;
+    }
+
+    private int fail(Problems problems, String outcome) {
+        PrintWriter err = spec.commandLine().getErr();
+        problems.lines(file.equals(STDIN) ? "standard input" : file).forEach(err::println);
+        err.println(spec.qualifiedName() + ": " + outcome);
+        return 1;
+    }
+}

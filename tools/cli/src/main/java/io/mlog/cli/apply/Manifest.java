@@ -1,0 +1,76 @@
+package io.mlog.cli.apply;
+
+import io.mlog.console.registry.Schema;
+import io.mlog.model.Acl;
+import io.mlog.model.QuotaEntity;
+import io.mlog.model.ResourceType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * What a file declares. Config values have no units.
+ *
+ * @param sections the line of each top-level key; only these kinds can be pruned
+ * @param acls the line of each ACL
+ */
+record Manifest(
+        Map<String, Integer> sections,
+        Prefixes prefixes,
+        Map<String, Value> settings,
+        Map<String, Topic> topics,
+        Map<String, Configured> groups,
+        Map<QuotaEntity, Configured> quotas,
+        Map<Acl, Integer> acls,
+        Optional<String> schemaCompatibility,
+        Map<String, Subject> subjects) {
+    static final String PREFIXES = "prefixes";
+    static final String SETTINGS = "settings";
+    static final String TOPICS = "topics";
+    static final String GROUPS = "groups";
+    static final String QUOTAS = "quotas";
+    static final String ACLS = "acls";
+    static final String SCHEMA_COMPATIBILITY = "schema-compatibility";
+    static final String SCHEMAS = "schemas";
+
+    /**
+     * These describe one cluster or the state of its upgrade, so no file may carry them to another.
+     */
+    static final Set<String> UNMANAGED_SETTINGS = Set.of("cluster-name", "max-metadata-version");
+
+    record Value(int line, String text) {}
+
+    record Topic(
+            int line,
+            OptionalInt partitions,
+            OptionalInt replicationFactor,
+            Map<String, Value> configs) {}
+
+    record Configured(int line, Map<String, Value> configs) {}
+
+    record Subject(int line, Optional<String> compatibility, List<Version> versions) {}
+
+    /**
+     * A version of a subject. A reference to a subject of the file gives a position in that
+     * subject's list.
+     *
+     * @param unchecked whether it is registered without a compatibility check
+     */
+    record Version(int line, Schema schema, boolean unchecked) {}
+
+    boolean declares(String section) {
+        return sections.containsKey(section);
+    }
+
+    int lineOf(String section) {
+        return sections.getOrDefault(section, 1);
+    }
+
+    /** The key that names an ACL's resource. */
+    static String keyOf(ResourceType type) {
+        return type.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

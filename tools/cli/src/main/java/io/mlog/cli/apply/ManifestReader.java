@@ -1,0 +1,319 @@
+package io.mlog.cli.apply;
+
+import io.mlog.cli.terminal.Failure;
+import io.mlog.cli.terminal.TextFile;
+import io.mlog.console.registry.Schema;
+import io.mlog.model.Acl;
+import io.mlog.model.Operation;
+import io.mlog.model.Principals;
+import io.mlog.model.QuotaEntity;
+import io.mlog.model.QuotaKey;
+import io.mlog.model.ResourceType;
+import io.mlog.model.TopicName;
+import io.mlog.services.text.Unit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads a {@link Manifest}, with every check that needs no cluster. An entry with an error is left
+ * out. One use.
+ */
+final class ManifestReader {
+    private static final List<String> LEVELS =
+            List.of(
+                    "NONE",
+                    "BACKWARD",
+                    "BACKWARD_TRANSITIVE",
+                    "FORWARD",
+                    "FORWARD_TRANSITIVE",
+                    "FULL",
+                    "FULL_TRANSITIVE");
+
+    private final Path file;
+    private final Problems problems;
+    private final Map<String, Integer> sections = new HashMap<>();
+    private final List<String> prefixes = new ArrayList<>();
+    private final Map<String, Manifest.Value> settings = new TreeMap<>();
+    private final Map<String, Manifest.Topic> topics = new LinkedHashMap<>();
+    private final Map<String, Manifest.Configured> groups = new LinkedHashMap<>();
+    private final Map<QuotaEntity, Manifest.Configured> quotas = new LinkedHashMap<>();
+    private final Map<Acl, Integer> acls = new LinkedHashMap<>();
+    private final Map<String, Manifest.Subject> subjects = new LinkedHashMap<>();
+    private final Map<Path, String> schemaFiles = new HashMap<>();
+    private Optional<String> schemaCompatibility = Optional.empty();
+
+    /** The paths of schema files start at the directory of {@code file}. */
+    ManifestReader(Path file, Problems problems) {
+        this.file = file;
+        this.problems = problems;
+    }
+
+    Manifest read(String text) {
+        problems.check(
+                1,
+                () -> {
+                    Yaml root = YamlReader.read(text);
+                    each(root.entries().values(), this::section);
+                    root.allowOnly(
+                            Manifest.SETTINGS,
+                            Manifest.TOPICS,
+                            Manifest.GROUPS,
+                            Manifest.SCHEMA_COMPATIBILITY,
+                            Manifest.SCHEMAS,
+                            Manifest.QUOTAS,
+                            Manifest.ACLS,
+                            Manifest.PREFIXES);
+                });
+        return new Manifest(
+                sections,
+                new Prefixes(prefixes),
+                settings,
+                topics,
+                groups,
+                quotas,
+                acls,
+                schemaCompatibility,
+                subjects);
+    }
+
+    private void section(Yaml section) {
+        sections.put(section.key(), section.line());
+        switch (section.key()) {
+            case Manifest.PREFIXES -> each(section.items(), this::prefix);
+            case Manifest.SETTINGS ->
+                    settings.putAll(configs(section.entries().values(), ConfigValues::ofSetting));
+            case Manifest.TOPICS -> each(section.entries().values(), this::topic);
+            case Manifest.GROUPS -> each(section.entries().values(), this::group);
+            case Manifest.QUOTAS -> each(section.items(), this::quota);
+            case Manifest.ACLS -> each(section.items(), this::acl);
+            case Manifest.SCHEMA_COMPATIBILITY ->
+                    schemaCompatibility = Optional.of(section.oneOf(LEVELS));
+            case Manifest.SCHEMAS -> each(section.entries().values(), this::subject);
+            default -> {}
+        }
+    }
+
+    private void prefix(Yaml prefix) {
+        if (prefix.text().endsWith("*")) {
+            throw prefix.invalid(
+                    "a prefix is not a pattern: remove the *; the prefix \"\" covers all names");
+        }
+        prefixes.add(prefix.text());
+    }
+
+    private void topic(Yaml topic) {
+        TopicName.check(topic.key());
+        topic.allowOnly("partitions", "replication-factor", "configs");
+        Map<String, Manifest.Value> configs = configsOf(topic, ConfigValues::ofTopic);
+        topics.put(
+                topic.key(),
+                new Manifest.Topic(
+                        topic.line(),
+                        number(topic, "partitions"),
+                        number(topic, "replication-factor"),
+                        configs));
+    }
+
+    private void group(Yaml group) {
+        if (group.key().isEmpty()) {
+            throw group.invalid("the group name is empty");
+        }
+        group.allowOnly("configs");
+        groups.put(
+                group.key(), new Manifest.Configured(group.line(), configsOf(group, Unit::plain)));
+    }
+
+    private void quota(Yaml quota) {
+        List<String> keys = Stream.of(QuotaKey.values()).map(QuotaKey::kafkaName).toList();
+        quota.allowOnly(
+                Stream.concat(Stream.of("user", "client-id"), keys.stream())
+                        .toArray(String[]::new));
+        QuotaEntity entity =
+                new QuotaEntity(
+                        quota.find("user").map(ManifestReader::principal).map(Principals::userOf),
+                        quota.find("client-id").map(Yaml::text));
+        List<Yaml> limits = keys.stream().flatMap(key -> quota.find(key).stream()).toList();
+        if (limits.isEmpty()) {
+            throw quota.invalid("a quota needs at least one of " + String.join(", ", keys));
+        }
+        Manifest.Configured earlier =
+                quotas.putIfAbsent(
+                        entity,
+                        new Manifest.Configured(
+                                quota.line(), configs(limits, ConfigValues::ofQuota)));
+        if (earlier != null) {
+            throw quota.invalid(
+                    "the quota of %s is already declared at line %d"
+                            .formatted(entity, earlier.line()));
+        }
+    }
+
+    private void acl(Yaml acl) {
+        acl.allowOnly(
+                "user",
+                "topic",
+                "group",
+                "transactional-id",
+                "cluster",
+                "prefix",
+                "host",
+                "allow",
+                "deny");
+        List<ResourceType> types =
+                Stream.of(ResourceType.values())
+                        .filter(type ->
+                                type == ResourceType.CLUSTER
+                                        ? acl.flag("cluster")
+                                        : acl.find(Manifest.keyOf(type)).isPresent())
+                        .toList();
+        if (types.size() != 1) {
+            throw acl.invalid(
+                    "an ACL needs exactly one of topic, group, transactional-id and 'cluster: true'");
+        }
+        List<Yaml> operations =
+                Stream.of("allow", "deny").flatMap(key -> acl.find(key).stream()).toList();
+        if (operations.isEmpty()) {
+            throw acl.invalid(
+                    "an ACL needs operations, such as 'allow: [READ]' or 'deny: [WRITE]'");
+        }
+        ResourceType type = types.getFirst();
+        String name =
+                type == ResourceType.CLUSTER
+                        ? ResourceType.CLUSTER_NAME
+                        : acl.require(Manifest.keyOf(type)).text();
+        String principal = principal(acl.require("user"));
+        String host = acl.find("host").map(Yaml::text).orElse(Acl.ANY);
+        for (Yaml list : operations) {
+            for (Yaml operation : list.oneOrMore()) {
+                acls.putIfAbsent(
+                        new Acl(
+                                type,
+                                name,
+                                acl.flag("prefix"),
+                                principal,
+                                host,
+                                operation.oneOf(List.of(Operation.values())),
+                                list.key().equals("allow")),
+                        acl.line());
+            }
+        }
+    }
+
+    private void subject(Yaml subject) {
+        if (subject.key().equals(SchemaVersion.contextOf(subject.key()))
+                || subject.key().startsWith(SchemaVersion.DEFAULT_CONTEXT)) {
+            throw subject.invalid(
+                    "'%s' is not a subject name: write NAME or :.CONTEXT:NAME"
+                            .formatted(subject.key()));
+        }
+        subject.allowOnly("compatibility", "versions");
+        List<Manifest.Version> versions =
+                subject.require("versions").items().stream().map(this::version).toList();
+        if (versions.isEmpty()) {
+            throw subject.invalid("a subject needs at least one version");
+        }
+        subjects.put(
+                subject.key(),
+                new Manifest.Subject(
+                        subject.line(),
+                        subject.find("compatibility").map(level -> level.oneOf(LEVELS)),
+                        versions));
+    }
+
+    private Manifest.Version version(Yaml version) {
+        version.allowOnly("type", "schema", "file", "references", "unchecked");
+        if (version.find("schema").isPresent() == version.find("file").isPresent()) {
+            throw version.invalid("a version needs either 'schema' or 'file'");
+        }
+        List<Schema.Reference> references = new ArrayList<>();
+        for (Yaml each : version.find("references").map(Yaml::items).orElse(List.of())) {
+            each.allowOnly("name", "subject", "version");
+            references.add(
+                    new Schema.Reference(
+                            each.require("name").text(),
+                            each.require("subject").text(),
+                            each.require("version").positiveNumber()));
+        }
+        String text =
+                version.find("file")
+                        .map(this::schemaFile)
+                        .orElseGet(() -> schemaText(version.require("schema")));
+        return new Manifest.Version(
+                version.line(),
+                new Schema(
+                        version.require("type").oneOf(List.of("AVRO", "PROTOBUF", "JSON")),
+                        references,
+                        text),
+                version.flag("unchecked"));
+    }
+
+    private static String schemaText(Yaml schema) {
+        if (schema.content() instanceof Yaml.Scalar(String text)) {
+            return text;
+        }
+        throw schema.invalid(
+                "a schema must be text: write 'schema: |', and the schema on the following lines");
+    }
+
+    private String schemaFile(Yaml name) {
+        return schemaFiles.computeIfAbsent(
+                file.resolveSibling(name.text()),
+                path -> {
+                    try {
+                        return TextFile.SCHEMA.read(path);
+                    } catch (IOException e) {
+                        throw name.invalid(Failure.describe(e));
+                    }
+                });
+    }
+
+    private Map<String, Manifest.Value> configsOf(Yaml owner, BinaryOperator<String> canonical) {
+        return owner.find("configs")
+                .map(configs -> configs(configs.entries().values(), canonical))
+                .orElse(Map.of());
+    }
+
+    private Map<String, Manifest.Value> configs(
+            Collection<Yaml> entries, BinaryOperator<String> canonical) {
+        Map<String, Manifest.Value> configs = new TreeMap<>();
+        each(
+                entries,
+                entry -> {
+                    String text =
+                            entry.content() instanceof Yaml.Sequence
+                                    ? entry.items().stream()
+                                            .map(Yaml::text)
+                                            .collect(Collectors.joining(","))
+                                    : entry.text();
+                    configs.put(
+                            entry.key(),
+                            new Manifest.Value(entry.line(), canonical.apply(entry.key(), text)));
+                });
+        return configs;
+    }
+
+    private void each(Collection<Yaml> values, Consumer<Yaml> reader) {
+        values.forEach(value -> problems.check(value.line(), () -> reader.accept(value)));
+    }
+
+    private static OptionalInt number(Yaml owner, String key) {
+        return owner.find(key).stream().mapToInt(Yaml::positiveNumber).findFirst();
+    }
+
+    private static String principal(Yaml user) {
+        return Principals.isWellFormed(user.text()) ? user.text() : Principals.ofUser(user.text());
+    }
+}

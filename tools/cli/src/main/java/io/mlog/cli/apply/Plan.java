@@ -1,0 +1,186 @@
+package io.mlog.cli.apply;
+
+import io.mlog.cli.terminal.Printable;
+import io.mlog.client.AdminClient;
+import io.mlog.model.Plural;
+import io.mlog.protocol.AlterResources;
+import io.mlog.protocol.AlterResources.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The changes that make a cluster match a file: collects, validates, prints and runs them. */
+final class Plan {
+    /**
+     * Half of the broker's limit, so that a slow disk creates the topics within the request
+     * timeout.
+     */
+    private static final int BATCH = AlterResources.MAX_CHANGES / 2;
+
+    /** The order of changes. A stage starts only if all earlier changes have succeeded. */
+    enum Stage {
+        SETTINGS,
+        /** Precedes the topics, which may validate records against the schemas. */
+        SCHEMAS,
+        TOPICS,
+        /** Follows the topics, which include the dead-letter topics. */
+        GROUPS,
+        DELETIONS,
+        /**
+         * A lower default retention must not reach a topic before the topic's own retention does.
+         */
+        RESTRICTING_SETTINGS,
+        QUOTAS,
+        /** Last and atomic, because the caller may lose permissions. */
+        ACLS
+    }
+
+    /**
+     * One entry of the diff.
+     *
+     * @param warnings why the change needs confirmation
+     */
+    record Entry(
+            int line, char sign, String resource, List<String> details, List<String> warnings) {}
+
+    private record Request(int line, String resource, Change change) {}
+
+    private record Task(Entry entry, Runnable action) {}
+
+    private record Work(List<Entry> entries, List<Request> requests, List<Task> tasks) {}
+
+    private final Problems problems;
+    private final boolean prune;
+    private final Map<Stage, Work> stages = new TreeMap<>();
+    private final List<Request> checks = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private int undeclared;
+    private int applied;
+
+    Plan(Problems problems, boolean prune) {
+        this.problems = problems;
+        this.prune = prune;
+    }
+
+    Problems problems() {
+        return problems;
+    }
+
+    /**
+     * Whether to remove something that the file lacks. Without {@code --prune}, it is only counted.
+     */
+    boolean removes(boolean withinPrefixes) {
+        if (withinPrefixes) {
+            undeclared++;
+        }
+        return withinPrefixes && prune;
+    }
+
+    /** Adds a change that the broker validates, and makes in a batch. */
+    void add(Stage stage, Entry entry, Change change) {
+        work(stage).entries.add(entry);
+        work(stage).requests.add(new Request(entry.line, entry.resource, change));
+        check(entry.line, entry.resource, change);
+    }
+
+    /** Adds a change that runs by itself, in the order of the calls. */
+    void add(Stage stage, Entry entry, Runnable action) {
+        work(stage).entries.add(entry);
+        work(stage).tasks.add(new Task(entry, action));
+    }
+
+    /** Adds a change that is only validated. */
+    void check(int line, String resource, Change change) {
+        checks.add(new Request(line, resource, change));
+    }
+
+    void note(String text) {
+        notes.add(text);
+    }
+
+    void validate(AdminClient admin) {
+        for (int from = 0; from < checks.size(); from += BATCH) {
+            send(admin, checks, from, true);
+        }
+    }
+
+    /** Makes the changes, and stops after the first request with a failure. */
+    void run(AdminClient admin) {
+        for (Work work : stages.values()) {
+            for (Task task : work.tasks) {
+                if (problems.isEmpty()) {
+                    problems.check(
+                            task.entry.line,
+                            () -> {
+                                task.action.run();
+                                applied++;
+                            });
+                }
+            }
+            for (int from = 0; from < work.requests.size() && problems.isEmpty(); from += BATCH) {
+                applied += send(admin, work.requests, from, false);
+            }
+        }
+    }
+
+    int size() {
+        return entries().size();
+    }
+
+    int applied() {
+        return applied;
+    }
+
+    boolean needsConfirmation() {
+        return (prune && undeclared > 0)
+                || entries().stream().anyMatch(each -> !each.warnings.isEmpty());
+    }
+
+    /** The diff. The warnings come last, where a long diff cannot hide them. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        for (Entry entry : entries()) {
+            lines.add(entry.sign + " " + entry.resource);
+            entry.details.forEach(detail -> lines.add("    " + detail));
+        }
+        notes.forEach(note -> lines.add("note: " + note));
+        if (!prune && undeclared > 0) {
+            lines.add(
+                    "note: --prune would remove %s that the file lacks"
+                            .formatted(
+                                    Plural.of(
+                                            undeclared,
+                                            "resource or config",
+                                            "resources or configs")));
+        }
+        for (Entry entry : entries()) {
+            entry.warnings.forEach(
+                    warning -> lines.add("warning: " + entry.resource + ": " + warning));
+        }
+        return lines.stream().map(Printable::of).toList();
+    }
+
+    /** Sends one batch, and returns how many of its changes succeeded. */
+    private int send(AdminClient admin, List<Request> all, int from, boolean validateOnly) {
+        List<Request> batch = all.subList(from, Math.min(all.size(), from + BATCH));
+        List<AlterResources.Failure> failures =
+                admin.alterResources(
+                        new AlterResources.Request(
+                                batch.stream().map(Request::change).toList(), validateOnly));
+        for (AlterResources.Failure failure : failures) {
+            Request request = batch.get(failure.index());
+            problems.add(request.line, request.resource + ": " + failure.message());
+        }
+        return batch.size() - failures.size();
+    }
+
+    private List<Entry> entries() {
+        return stages.values().stream().flatMap(work -> work.entries.stream()).toList();
+    }
+
+    private Work work(Stage stage) {
+        return stages.computeIfAbsent(
+                stage, _ -> new Work(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+    }
+}

@@ -1,0 +1,280 @@
+package io.mlog.cli.apply;
+
+import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
+import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_STORAGE_ENABLE;
+
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.model.InternalTopic;
+import io.mlog.model.Plural;
+import io.mlog.model.ResourceType;
+import io.mlog.protocol.AlterResources.Action;
+import io.mlog.protocol.AlterResources.Change;
+import io.mlog.protocol.ListResources.Resource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Plans the topics together with the settings, which are their defaults. One use. */
+final class TopicPlanner {
+    /**
+     * The configs whose default is stored in new topics, with the value of a topic that lacks them.
+     */
+    static final Map<String, String> NOT_INHERITED =
+            Map.of(CLEANUP_POLICY, "delete", REMOTE_STORAGE_ENABLE, "false");
+
+    /** Settings that would make the other changes fail. */
+    private static final Set<String> BLOCKING =
+            Set.of("delete-topic-enable=false", "schema-registry=off", "schema-registry=read");
+
+    private static final int MAX_NAMED_TOPICS = 5;
+
+    private final Manifest file;
+    private final Plan plan;
+    private final Resources topics;
+    private final ConfigDiff settings;
+    private final Map<String, String> newDefaults;
+
+    /** The existing topics that remain, with their own configs after the changes. */
+    private final Map<String, Map<String, String>> remaining = new TreeMap<>();
+
+    TopicPlanner(Manifest file, Plan plan, Resources topics, Resources cluster) {
+        this.file = file;
+        this.plan = plan;
+        this.topics = topics;
+        settings =
+                ConfigDiff.of(
+                        ConfigValues.ofSettings(cluster.configsOf(ResourceType.CLUSTER_NAME)),
+                        file.settings(),
+                        _ ->
+                                plan.removes(
+                                        file.declares(Manifest.SETTINGS)
+                                                && file.prefixes().coverCluster()));
+        newDefaults = new HashMap<>(topics.defaults());
+        settings.edits()
+                .forEach((name, value) ->
+                        newDefaults.compute(
+                                configOf(name),
+                                (_, _) -> value.orElse(cluster.defaults().get(name))));
+    }
+
+    void plan() {
+        file.topics()
+                .forEach((name, wanted) ->
+                        plan.problems()
+                                .check(
+                                        wanted.line(),
+                                        () -> {
+                                            Resource present = topics.byName().get(name);
+                                            if (present == null) {
+                                                create(name, wanted);
+                                            } else {
+                                                alter(present, wanted);
+                                            }
+                                        }));
+        for (Resource topic : topics.byName().values()) {
+            if (!file.topics().containsKey(topic.name()) && !topic.internal()) {
+                undeclared(topic);
+            }
+        }
+        settings.edits().keySet().forEach(this::setting);
+    }
+
+    private void create(String name, Manifest.Topic wanted) {
+        ConfigDiff configs = ConfigDiff.of(Map.of(), wanted.configs(), _ -> false);
+        List<String> details = new ArrayList<>();
+        wanted.partitions().ifPresent(count -> details.add("+ partitions: " + count));
+        wanted.replicationFactor()
+                .ifPresent(count -> details.add("+ replication-factor: " + count));
+        details.addAll(configs.lines());
+        plan.add(
+                Plan.Stage.TOPICS,
+                new Plan.Entry(wanted.line(), '+', "topic " + name, details, List.of()),
+                Change.ofTopic(
+                        Action.CREATE_TOPIC,
+                        name,
+                        wanted.partitions(),
+                        wanted.replicationFactor(),
+                        configs.edits()));
+    }
+
+    private void alter(Resource topic, Manifest.Topic wanted) {
+        String name = topic.name();
+        checkLayout(topic, wanted);
+        Map<String, Manifest.Value> declared = new HashMap<>(wanted.configs());
+        declared.entrySet()
+                .removeIf(each ->
+                        !topic.configs().containsKey(each.getKey())
+                                && each.getValue().text().equals(NOT_INHERITED.get(each.getKey())));
+        ConfigDiff configs =
+                ConfigDiff.of(
+                        topic.configs(),
+                        declared,
+                        config -> isRemovable(topic, config) && plan.removes(owns(topic)));
+        Map<String, String> after = new HashMap<>(configs.after());
+        if (topic.configs().containsKey(CLEANUP_POLICY)) {
+            after.putIfAbsent(CLEANUP_POLICY, defaultPolicy(after));
+        }
+        remaining.put(name, after);
+
+        OptionalInt partitions =
+                wanted.partitions().stream()
+                        .filter(count -> count > topic.partitions())
+                        .findFirst();
+        List<String> details = new ArrayList<>();
+        partitions.ifPresent(
+                count -> details.add("~ partitions: " + topic.partitions() + " -> " + count));
+        details.addAll(configs.lines());
+        if (details.isEmpty()) {
+            return;
+        }
+        if (topic.readOnly()) {
+            throw new Problems.Invalid(
+                    wanted.line(),
+                    "topic %s differs from the file, but a cluster link makes it read-only: change it in the cluster where it is writable"
+                            .formatted(name));
+        }
+        List<String> losses =
+                new RecordLoss(
+                                effective(topics.defaults(), topic.configs()),
+                                effective(newDefaults, after))
+                        .ofTopic();
+        plan.add(
+                Plan.Stage.TOPICS,
+                new Plan.Entry(wanted.line(), '~', "topic " + name, details, losses),
+                Change.ofTopic(
+                        Action.ALTER_TOPIC,
+                        name,
+                        partitions,
+                        OptionalInt.empty(),
+                        configs.edits()));
+    }
+
+    private static void checkLayout(Resource topic, Manifest.Topic wanted) {
+        if (topic.internal()) {
+            throw new Problems.Invalid(
+                    wanted.line(), topic.name() + " is an internal topic: remove it from the file");
+        }
+        if (wanted.partitions().orElse(topic.partitions()) < topic.partitions()) {
+            throw new Problems.Invalid(
+                    wanted.line(),
+                    "topic %s has %d partitions, which cannot be reduced to %d"
+                            .formatted(
+                                    topic.name(),
+                                    topic.partitions(),
+                                    wanted.partitions().getAsInt()));
+        }
+        if (wanted.replicationFactor().orElse(topic.replicas()) != topic.replicas()) {
+            throw new Problems.Invalid(
+                    wanted.line(),
+                    "topic %s has replication factor %d, not %d: change it with 'mlog topic reassign', or correct the file"
+                            .formatted(
+                                    topic.name(),
+                                    topic.replicas(),
+                                    wanted.replicationFactor().getAsInt()));
+        }
+    }
+
+    /** A config that the broker stores in new topics stays, or the second run would remove it. */
+    private boolean isRemovable(Resource topic, String config) {
+        String policy = defaultPolicy(topic.configs());
+        return switch (config) {
+            case REMOTE_STORAGE_ENABLE -> false;
+            case CLEANUP_POLICY ->
+                    policy.equals("delete") || !policy.equals(topic.configs().get(config));
+            default -> true;
+        };
+    }
+
+    private String defaultPolicy(Map<String, String> configs) {
+        return Boolean.parseBoolean(configs.get("errors.deadletterqueue.group.enable"))
+                ? "delete"
+                : TopicConfigs.known(CLEANUP_POLICY)
+                        .check(newDefaults.getOrDefault(CLEANUP_POLICY, "delete"));
+    }
+
+    private void undeclared(Resource topic) {
+        if (plan.removes(owns(topic))) {
+            plan.add(
+                    Plan.Stage.DELETIONS,
+                    new Plan.Entry(
+                            file.lineOf(Manifest.TOPICS),
+                            '-',
+                            "topic " + topic.name(),
+                            List.of(),
+                            List.of("all its records are deleted")),
+                    Change.of(Action.DELETE_TOPIC, topic.name(), Map.of()));
+        } else {
+            remaining.put(topic.name(), topic.configs());
+        }
+    }
+
+    /** By convention, the internal topics of other tools also start with two underscores. */
+    private boolean owns(Resource topic) {
+        return file.declares(Manifest.TOPICS)
+                && file.prefixes().cover(topic.name())
+                && !topic.linked()
+                && !topic.name().startsWith("__")
+                && !topic.name().equals(InternalTopic.SCHEMAS.defaultName());
+    }
+
+    private void setting(String name) {
+        String config = configOf(name);
+        Map<String, String> changed = new HashMap<>(topics.defaults());
+        changed.compute(config, (_, _) -> newDefaults.get(config));
+        Function<Map<String, String>, List<String>> lossesOf =
+                own ->
+                        new RecordLoss(effective(topics.defaults(), own), effective(changed, own))
+                                .ofTopic();
+        List<String> possible = lossesOf.apply(Map.of(CLEANUP_POLICY, "compact,delete"));
+        List<String> warnings = new ArrayList<>();
+        for (String loss : possible) {
+            List<String> affected =
+                    remaining.entrySet().stream()
+                            .filter(each -> !lossesOf.apply(each.getValue()).isEmpty())
+                            .map(Map.Entry::getKey)
+                            .toList();
+            if (!affected.isEmpty()) {
+                warnings.add(
+                        "%s (%s: %s%s)"
+                                .formatted(
+                                        loss,
+                                        Plural.of(affected.size(), "topic"),
+                                        affected.stream()
+                                                .limit(MAX_NAMED_TOPICS)
+                                                .collect(Collectors.joining(", ")),
+                                        affected.size() > MAX_NAMED_TOPICS ? ", ..." : ""));
+            }
+            if (topics.restricted()) {
+                warnings.add(loss + " (topics that ACLs may hide from you)");
+            }
+        }
+        Manifest.Value declared = file.settings().get(name);
+        ConfigDiff diff = settings.only(name);
+        boolean restricts =
+                !possible.isEmpty() || BLOCKING.contains(name + "=" + newDefaults.get(config));
+        plan.add(
+                restricts ? Plan.Stage.RESTRICTING_SETTINGS : Plan.Stage.SETTINGS,
+                new Plan.Entry(
+                        declared == null ? file.lineOf(Manifest.SETTINGS) : declared.line(),
+                        '~',
+                        "settings",
+                        diff.lines(),
+                        warnings),
+                Change.of(Action.ALTER_CONFIGS, "", diff.edits()));
+    }
+
+    private static String configOf(String setting) {
+        return setting.replace('-', '.');
+    }
+
+    private static Map<String, String> effective(
+            Map<String, String> defaults, Map<String, String> own) {
+        return ConfigDiff.over(defaults, ConfigDiff.over(NOT_INHERITED, own));
+    }
+}
