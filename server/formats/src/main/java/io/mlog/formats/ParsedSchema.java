@@ -100,4 +100,11 @@ public interface ParsedSchema {
      *     {@code maxBytes}
      */
     byte[] fromJson(byte[] json, Optional<String> message, int maxBytes);
+
+    /**
+     * A small JSON document that {@link #fromJson} accepts; empty if none is found.
+     *
+     * @throws InvalidValueException if the schema has no such Protobuf message
+     */
+    Optional<String> sample(Optional<String> message);
 }

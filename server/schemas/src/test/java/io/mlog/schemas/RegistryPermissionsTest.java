@@ -47,6 +47,7 @@ class RegistryPermissionsTest extends RegistryFixture {
                     """
                     DESCRIBE orders             | GET /schemas/ids/1                                |
                     DESCRIBE orders             | GET /schemas/ids/1/schema                         |
+                    DESCRIBE orders             | GET /schemas/ids/1/sample                         |
                     DESCRIBE orders             | GET /schemas/ids/1/versions                       |
                     DESCRIBE orders             | GET /subjects/orders-value/versions               |
                     DESCRIBE orders             | GET /subjects/orders-value/versions/1             |

@@ -8,6 +8,7 @@ import io.mlog.formats.InvalidValueException;
 import io.mlog.formats.JsonTrees;
 import io.mlog.formats.Limits;
 import io.mlog.formats.ParsedSchema;
+import io.mlog.formats.Sampling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -127,6 +128,11 @@ public final class AvroSchema implements ParsedSchema {
             throw new InvalidValueException("", "cannot be written as JSON: " + e.getMessage());
         }
         return json.toByteArray();
+    }
+
+    @Override
+    public Optional<String> sample(Optional<String> message) {
+        return Sampling.find(this, message, sampling -> new AvroSample(sampling).of(schema));
     }
 
     @Override

@@ -45,7 +45,7 @@ final class CodecCompiler {
     }
 
     /** The library ignores a logical type that does not suit its underlying type. */
-    private static String logicalName(Schema type) {
+    static String logicalName(Schema type) {
         LogicalType logical = type.getLogicalType();
         return logical == null ? "" : logical.getName();
     }

@@ -94,8 +94,8 @@ record Conjunction(List<Subschema> parts, int types, int nextUnion, int alternat
         return parts.stream().anyMatch(part -> part.required.contains(name));
     }
 
-    /** The subschemas that the parts have under one keyword. */
-    List<Subschema> each(Function<Subschema, @Nullable Subschema> keyword, Budget budget) {
+    /** What the parts have under one keyword. */
+    <T> List<T> each(Function<Subschema, @Nullable T> keyword, Budget budget) {
         budget.spend(parts.size());
         return parts.stream().map(keyword).filter(Objects::nonNull).toList();
     }

@@ -7,6 +7,7 @@ import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.InvalidValueException;
 import io.mlog.formats.Limits;
 import io.mlog.formats.ParsedSchema;
+import io.mlog.formats.Sampling;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -166,6 +167,11 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public byte[] toJson(ByteBuffer indexes, ByteBuffer payload, int maxBytes) {
         return Payloads.compact(payload, maxBytes);
+    }
+
+    @Override
+    public Optional<String> sample(Optional<String> message) {
+        return Sampling.find(this, message, sampling -> JsonSample.of(root, sampling));
     }
 
     @Override

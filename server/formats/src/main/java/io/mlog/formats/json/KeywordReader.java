@@ -47,6 +47,9 @@ final class KeywordReader {
                     }
                 });
         readBounds();
+        JsonNode examples = place.json.path("examples");
+        JsonNode example = examples.has(0) ? examples.path(0) : place.json.path("default");
+        schema.example = example.isValueNode() && !example.isNull() ? example : null;
     }
 
     private static Draft firstDraftWith(String keyword) {
@@ -74,6 +77,7 @@ final class KeywordReader {
             }
             case "pattern" -> schema.pattern = patterns.of(value.text());
             case "format" -> {
+                schema.declaredFormat = value.text();
                 if (Formats.isKnown(value.text()) && !draft.atLeast(Draft.V2019)) {
                     schema.format = value.text();
                 }

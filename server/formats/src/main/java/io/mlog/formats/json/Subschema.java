@@ -25,6 +25,14 @@ final class Subschema {
     int types = Types.ALL;
     boolean hasDefault;
 
+    /**
+     * The first of {@code examples}, or else the default, if that is a scalar. It may be invalid.
+     */
+    @Nullable JsonNode example;
+
+    /** The format, whether or not it is an assertion; empty if there is none. */
+    String declaredFormat = "";
+
     /** What {@code enum} and {@code const} allow, by {@link Values#key}. */
     @Nullable Map<String, JsonNode> values;
 

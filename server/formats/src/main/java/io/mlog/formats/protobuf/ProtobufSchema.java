@@ -5,6 +5,7 @@ import io.mlog.formats.Incompatibility;
 import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.Limits;
 import io.mlog.formats.ParsedSchema;
+import io.mlog.formats.Sampling;
 import io.mlog.formats.protobuf.Linker.Linked;
 import io.mlog.formats.protobuf.SourcePrinter.Purpose;
 import java.nio.ByteBuffer;
@@ -125,6 +126,12 @@ public final class ProtobufSchema implements ParsedSchema {
     @Override
     public byte[] toJson(ByteBuffer indexes, ByteBuffer payload, int maxBytes) {
         return JsonDecoder.decode(messages.read(indexes, payload), payload, maxBytes);
+    }
+
+    @Override
+    public Optional<String> sample(Optional<String> message) {
+        MessageType type = messages.named(message);
+        return Sampling.find(this, message, sampling -> new ProtobufSample(sampling).of(type));
     }
 
     @Override

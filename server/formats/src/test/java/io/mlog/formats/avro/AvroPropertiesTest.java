@@ -87,6 +87,16 @@ class AvroPropertiesTest {
     }
 
     @Test
+    void everySchemaHasASample() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Case each = Case.of(seed, 0);
+            assertThat(each.ours.sample(Optional.empty()))
+                    .as("seed %d: %s", seed, each.text)
+                    .isPresent();
+        }
+    }
+
+    @Test
     void textsEqualTheLibrarysAndParseAgain() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Case c = Case.of(seed, 0);

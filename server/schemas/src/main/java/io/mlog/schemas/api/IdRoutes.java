@@ -1,6 +1,8 @@
 package io.mlog.schemas.api;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mlog.formats.InvalidValueException;
 import io.mlog.model.Operation;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
@@ -20,6 +22,20 @@ record IdRoutes(Scope scope) {
 
     Outcome text() {
         return Outcome.lasting(json().text(byId()));
+    }
+
+    /** The sample is a string, so that its numbers keep their digits in every client. */
+    Outcome sample() {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        try {
+            scope.parsed()
+                    .of(byId())
+                    .sample(scope.request().parameter("message"))
+                    .ifPresent(json -> body.put("sample", json));
+        } catch (InvalidValueException unknownMessage) {
+            throw new RegistryException(Code.BAD_REQUEST, unknownMessage.getMessage());
+        }
+        return Outcome.lasting(body.toString());
     }
 
     Outcome subjects() {

@@ -26,6 +26,7 @@ public final class Routes {
             List.of(
                     route("GET /schemas/ids/*", scope -> new IdRoutes(scope).schema()),
                     route("GET /schemas/ids/*/schema", scope -> new IdRoutes(scope).text()),
+                    route("GET /schemas/ids/*/sample", scope -> new IdRoutes(scope).sample()),
                     route("GET /schemas/ids/*/subjects", scope -> new IdRoutes(scope).subjects()),
                     route("GET /schemas/ids/*/versions", scope -> new IdRoutes(scope).versions()),
                     route("GET /schemas/guids/*", scope -> new IdRoutes(scope).schemaOfGuid()),

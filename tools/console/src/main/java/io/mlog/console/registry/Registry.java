@@ -119,6 +119,20 @@ public final class Registry {
         return Schema.read(get("/schemas/ids/" + id + "?format=pretty").result());
     }
 
+    /** A value of a schema as JSON; empty if the broker finds none, or is too old to build one. */
+    public Optional<String> sample(int id, String subject, Optional<String> message) {
+        Reply reply =
+                get(
+                        "/schemas/ids/"
+                                + id
+                                + "/sample?subject="
+                                + encoded(subject)
+                                + message.map(name -> "&message=" + encoded(name)).orElse(""));
+        return reply.is(Reply.NO_ROUTE)
+                ? Optional.empty()
+                : reply.result().optional("sample").map(JsonValue::text);
+    }
+
     /** The versions that use a schema. */
     public List<Use> uses(int id) {
         return get("/schemas/ids/" + id + "/versions")

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 /** A parsed response of the REST API: a result or an error. */
 record Reply(int status, JsonValue body) {
+    static final int NO_ROUTE = 404;
     static final int NO_SUBJECT = 40401;
     static final int NO_VERSION = 40402;
     static final int NO_SCHEMA = 40403;
