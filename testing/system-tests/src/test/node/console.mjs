@@ -98,6 +98,22 @@ export async function noClipboardApi(page) {
   assert.equal(await page.evaluate(() => 'clipboard' in navigator), false);
 }
 
+export const firstHeadings = (page, ...texts) => firstTexts(page, 'main h2', texts);
+export const titled = (page, title) => firstTexts(page, 'head title', [title]);
+export const seeRow = (page, pattern) => page.getByRole('row', { name: new RegExp(pattern) }).first().waitFor();
+export const upload = (page, label, file) => page.getByLabel(label).setInputFiles(file);
+
+export async function barHeights(page, ...expected) {
+  const heights = await page.locator('.volume rect:not(.column)').evaluateAll(bars => bars.map(bar => bar.getAttribute('height')));
+  assert.deepEqual(heights.filter(Number), expected);
+}
+
+/** The commands that are offered for a finding, without their address. */
+export async function findingOffers(page, cause, about, name, sentence, ...expected) {
+  const commands = await page.evaluate(async finding => (await import('/console/finding-commands.js')).commandsOf(finding), { cause, about, name, sentence });
+  assert.deepEqual(commands.map(command => command.replace(/ --addrs \S+/, '')), expected);
+}
+
 export async function countsOfRecords(page, expected) {
   const count = /\d (records?|match(es)?|offsets?)\b(?! per)/g;
   let found = null;
@@ -127,6 +143,18 @@ export async function chartHad(page, title, pattern) {
     if (step % 20 === 19) await page.waitForTimeout(2000); // The chart refreshes no more often.
   }
   assert.fail(`${title} never had ${pattern}`);
+}
+
+/** The line of the only disk is drawn at the height that its percentage has on an axis from 0 to 100. */
+export async function diskIsDrawnToScale(page) {
+  await chartShows(page, 'Disk use', '\\d %');
+  await chart(page, 'Disk use').getByRole('slider').press('End');
+  const box = selector => chart(page, 'Disk use').locator(selector).boundingBox();
+  await chart(page, 'Disk use').locator('.u-cursor-pt').waitFor();
+  const [plot, point] = [await box('.u-over'), await box('.u-cursor-pt')];
+  const drawn = 100 * (1 - (point.y + point.height / 2 - plot.y) / plot.height);
+  const stated = parseInt(await chart(page, 'Disk use').locator('li strong').textContent(), 10);
+  assert.ok(Math.abs(drawn - stated) < 3, `${stated} % is drawn at ${drawn} %`);
 }
 
 export async function hoverShowsAnEarlierTime(page, title) {

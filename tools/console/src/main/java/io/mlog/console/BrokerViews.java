@@ -24,7 +24,8 @@ final class BrokerViews {
     private BrokerViews() {}
 
     /** Without {@code againstStop} when the broker did not answer. */
-    record Broker(DescribeCluster.Node node, Optional<List<String>> againstStop) {}
+    record Broker(
+            DescribeCluster.Node node, Optional<List<String>> againstStop, boolean controller) {}
 
     /** {@code percent} is how much of the log the slowest new replica has copied. */
     record Reassignment(ListReassignments.Move move, Optional<Long> percent) {}
@@ -33,8 +34,13 @@ final class BrokerViews {
     static List<Broker> brokers(Visit visit, Query query) {
         Map<String, List<String>> against =
                 query.optional("plain").isPresent() ? Map.of() : visit.inspect().againstStop();
-        return visit.admin().describeCluster().nodes().stream()
-                .map(node -> new Broker(node, Optional.ofNullable(against.get(node.id()))))
+        DescribeCluster.Response cluster = visit.admin().describeCluster();
+        return cluster.nodes().stream()
+                .map(node ->
+                        new Broker(
+                                node,
+                                Optional.ofNullable(against.get(node.id())),
+                                cluster.raft().leader().equals(Optional.of(node.id()))))
                 .toList();
     }
 

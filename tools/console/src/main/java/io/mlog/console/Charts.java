@@ -119,15 +119,19 @@ record Charts(
 
     private static Set<String> fullest(Map<String, DescribeHistory.Response> byNode) {
         return byNode.entrySet().stream()
-                .sorted(Comparator.comparingLong(each -> -usedBytes(each.getValue())))
+                .sorted(Comparator.comparingDouble(each -> -usedFraction(each.getValue())))
                 .limit(MAX_DISKS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
-    private static long usedBytes(DescribeHistory.Response history) {
+    private static double usedFraction(DescribeHistory.Response history) {
+        return (double) latest(history, "diskUsed") / Math.max(1, latest(history, "diskSize"));
+    }
+
+    private static long latest(DescribeHistory.Response history, String metric) {
         return history.series().stream()
-                .filter(series -> series.metric().equals("diskUsed"))
+                .filter(series -> series.metric().equals(metric))
                 .mapToLong(series -> series.values().getLast())
                 .sum();
     }

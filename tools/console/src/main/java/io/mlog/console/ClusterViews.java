@@ -7,23 +7,27 @@ import io.mlog.client.Survey;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
 import io.mlog.services.HttpSender;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The visitor and the overview, which has the same size however large the cluster is. */
+/** The visitor, the cluster's name, and the overview, whose size is bounded in any cluster. */
 final class ClusterViews {
     private static final int SHOWN = 6;
+    private static final int MAX_FINDINGS_OF_CAUSE = 500;
 
-    /** The overview examines this many groups for findings. */
-    private static final int MAX_EXAMINED = 30;
+    /** The overview examines this many groups for findings, unless the user asks for all. */
+    static final int MAX_EXAMINED = 30;
 
     /** A group with a smaller time lag has no warning about it. */
     private static final long SUSPICIOUS_MS = 10_000;
@@ -40,7 +44,11 @@ final class ClusterViews {
             boolean session,
             String broker) {}
 
-    /** {@code unexamined} counts the groups that were not checked. */
+    record Identity(String id, Optional<String> name) {}
+
+    /**
+     * {@code unexamined} counts the groups that were not checked. The totals omit internal topics.
+     */
     record Overview(
             Rows<Finding> findings,
             Rows<GroupViews.Summary> groups,
@@ -52,7 +60,8 @@ final class ClusterViews {
             int brokers,
             long unexamined,
             Rows<Finding> notes,
-            boolean partial) {}
+            boolean partial,
+            long internalPartitions) {}
 
     static Who visitor(Visit visit, Query query) {
         HttpSender visitor = query.request().client();
@@ -66,12 +75,21 @@ final class ClusterViews {
                 visit.address().toString());
     }
 
-    static Overview overview(Visit visit) {
+    static Identity identity(Visit visit) {
+        DescribeCluster.Response cluster = visit.admin().describeCluster();
+        return new Identity(cluster.clusterId(), cluster.clusterName());
+    }
+
+    static Overview overview(Visit visit, Query query) {
+        return query.flag("allGroups") ? overview(visit, Integer.MAX_VALUE) : visit.overview();
+    }
+
+    static Overview overview(Visit visit, int maxExamined) {
         List<LagEstimate> groups = estimates(visit);
         Set<String> examined =
                 groups.stream()
                         .sorted(mostSuspiciousFirst())
-                        .limit(MAX_EXAMINED)
+                        .limit(maxExamined)
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
         Set<String> listed = new HashSet<>();
@@ -86,13 +104,12 @@ final class ClusterViews {
                 survey.topics().stream()
                         .filter(topic -> !InternalTopics.contains(topic.name()))
                         .sorted(
-                                Comparator.comparingInt((DescribeLoad.Topic topic) ->
-                                                magnitude((long) look.rate(topic)))
-                                        .thenComparingInt(topic -> magnitude(topic.bytes()))
+                                Comparator.comparingDouble(look::rate)
+                                        .thenComparingLong(DescribeLoad.Topic::bytes)
                                         .reversed())
                         .toList();
         return new Overview(
-                first(survey.findings(), finding -> finding),
+                bounded(survey.findings()),
                 new Rows<>(
                         Math.max(groups.size(), survey.groups().size()),
                         survey.groups().stream()
@@ -100,15 +117,24 @@ final class ClusterViews {
                                 .limit(SHOWN)
                                 .map(GroupViews.Summary::of)
                                 .toList()),
-                first(topics, topic -> TopicViews.Summary.of(topic, look)),
+                new Rows<>(
+                        topics.size(),
+                        topics.stream()
+                                .limit(SHOWN)
+                                .map(topic -> TopicViews.Summary.of(topic, look))
+                                .toList()),
                 topics.stream().mapToLong(DescribeLoad.Topic::partitions).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::records).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::bytes).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::remoteBytes).sum(),
                 survey.brokers().size(),
                 listed.stream().filter(group -> !examined.contains(group)).count(),
-                first(survey.notes(), note -> note),
-                survey.isPartial());
+                bounded(survey.notes()),
+                survey.isPartial(),
+                survey.topics().stream()
+                        .filter(topic -> InternalTopics.contains(topic.name()))
+                        .mapToLong(DescribeLoad.Topic::partitions)
+                        .sum());
     }
 
     /** The survey reports it if the groups cannot be listed. */
@@ -135,12 +161,15 @@ final class ClusterViews {
                         && nowMs - estimate.committedAtMs() < ABANDONED_MS);
     }
 
-    /** Values within a factor of two are equal, so that a ranking by them is stable. */
-    static int magnitude(long value) {
-        return Long.SIZE - Long.numberOfLeadingZeros(value);
-    }
-
-    private static <S, T> Rows<T> first(List<S> all, Function<S, T> row) {
-        return new Rows<>(all.size(), all.stream().limit(SHOWN).map(row).toList());
+    /** The limit applies to each cause, so that a frequent cause cannot hide another. */
+    static Rows<Finding> bounded(List<Finding> findings) {
+        Map<String, Integer> counts = new HashMap<>();
+        List<Finding> shown = new ArrayList<>();
+        for (Finding finding : findings) {
+            if (counts.merge(finding.cause(), 1, Integer::sum) <= MAX_FINDINGS_OF_CAUSE) {
+                shown.add(finding);
+            }
+        }
+        return new Rows<>(findings.size(), shown);
     }
 }

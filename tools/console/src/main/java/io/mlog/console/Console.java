@@ -60,7 +60,8 @@ public final class Console implements Pages, AutoCloseable {
     private static final Map<String, Route> ROUTES =
             Map.ofEntries(
                     route("visitor", Kind.READ, ClusterViews::visitor),
-                    route("overview", Kind.READ, (visit, _) -> visit.overview()),
+                    route("cluster", Kind.READ, (visit, _) -> ClusterViews.identity(visit)),
+                    route("overview", Kind.READ, ClusterViews::overview),
                     route("brokers", Kind.READ, BrokerViews::brokers),
                     route("backup", Kind.READ, (visit, _) -> visit.admin().describeBackup()),
                     route("balance", Kind.READ, (visit, _) -> BrokerViews.balance(visit)),
@@ -90,6 +91,10 @@ public final class Console implements Pages, AutoCloseable {
                     route("subject", Kind.READ, SchemaViews::subject),
                     route("schema", Kind.READ, SchemaViews::byId),
                     route("schema-diff", Kind.READ, SchemaViews::diff),
+                    route("topic-schema", Kind.READ, SchemaViews::ofTopic),
+                    route("schema-sample", Kind.READ, SchemaViews::sample),
+                    route("check-schema", Kind.QUESTION, SchemaCommands::check),
+                    route("register-schema", Kind.COMMAND, SchemaCommands::register),
                     route("history", Kind.READ, Charts::read),
                     route("reassignments", Kind.READ, BrokerViews::reassignments),
                     route("transactions", Kind.READ, TransactionViews::list),

@@ -32,18 +32,17 @@ final class GroupViews {
     private static final int MAX_EVENTS = 10;
     private static final int MAX_MEMBERS = 200;
 
-    /**
-     * Groups with a similar time lag are in name order, so that rows do not change places at every
-     * refresh.
-     */
+    /** Compares whole seconds, which is the finest unit that the pages show. */
     static final Comparator<GroupLag> MOST_DELAYED =
-            comparingInt((GroupLag lag) -> -ClusterViews.magnitude(lag.waitingMs() / 5000))
+            comparingLong((GroupLag lag) -> -lag.waitingMs() / 1000)
                     .thenComparing(lag -> lag.group().group());
 
     private static final Map<String, Comparator<LagEstimate>> ESTIMATED_COLUMNS =
             Map.of(
                     "name",
                     comparing(each -> each.group().group()),
+                    "state",
+                    comparing(each -> each.group().state()),
                     "records",
                     comparingLong(LagEstimate::records),
                     "waitingMs",
@@ -67,7 +66,8 @@ final class GroupViews {
             boolean partial,
             long records,
             long waitingMs,
-            Optional<ShareViews.Totals> share) {
+            Optional<ShareViews.Totals> share,
+            String state) {
         static Summary of(GroupLag lag) {
             return new Summary(
                     lag.group().group(),
@@ -76,7 +76,8 @@ final class GroupViews {
                     lag.isPartial(),
                     lag.records(),
                     lag.waitingMs(),
-                    lag.share().map(ShareViews.Totals::of));
+                    lag.share().map(ShareViews.Totals::of),
+                    lag.group().state());
         }
     }
 
@@ -154,10 +155,12 @@ final class GroupViews {
                         each -> each.group().group());
         List<GroupLag> lags = new ArrayList<>(lags(visit, Set.copyOf(page.rows())));
         lags.sort(comparingInt(lag -> page.rows().indexOf(lag.group().group())));
-        if (column.equals("waitingMs")) {
+        if (column.equals("waitingMs") || column.equals("records")) {
             // The estimates select the page. Its rows are in the order of the values that they
             // show.
-            Comparator<GroupLag> order = comparingLong(lag -> lag.waitingMs());
+            Comparator<GroupLag> order =
+                    comparingLong(
+                            lag -> column.equals("records") ? lag.records() : lag.waitingMs());
             lags.sort(query.text("sort").startsWith("-") ? order.reversed() : order);
         }
         return new Rows<>(

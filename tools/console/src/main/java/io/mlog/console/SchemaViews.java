@@ -51,6 +51,10 @@ final class SchemaViews {
 
     record Subject(List<Integer> versions, int version, Registry.Level level, Shown schema) {}
 
+    record OfTopic(Optional<SubjectVersion.Summary> value) {}
+
+    record Sample(Optional<String> json) {}
+
     record Identified(Rows<Registry.Use> uses, Shown schema) {}
 
     /** The lines of a unified diff; {@code cut} if only its beginning is included. */
@@ -98,6 +102,25 @@ final class SchemaViews {
                                 comparingInt(Registry.Use::version)),
                         use -> use),
                 schema);
+    }
+
+    /** The latest version of the subject for a topic's values, if there is one. */
+    static OfTopic ofTopic(Visit visit, Query query) {
+        return new OfTopic(
+                registry(visit)
+                        .latest(query.text("topic") + "-value")
+                        .map(SubjectVersion::summary));
+    }
+
+    /** A value of the schema that {@link Commands#write} would use for the same parameters. */
+    static Sample sample(Visit visit, Query query) {
+        Registry registry = registry(visit);
+        String subject = query.text("topic") + "-value";
+        int id =
+                query.numberOrLatest("schema")
+                        .number()
+                        .orElseGet(() -> registry.version(subject, NumberOrLatest.LATEST).id());
+        return new Sample(registry.sample(id, subject, query.optional("message")));
     }
 
     static Diff diff(Visit visit, Query query) {

@@ -17,6 +17,7 @@ import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Finding;
+import io.mlog.protocol.TopicHealth;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +64,9 @@ final class TopicViews {
             long bytes,
             long remoteBytes,
             long uploadLagMs,
-            Optional<Double> perSecond) {
+            Optional<Double> perSecond,
+            String health,
+            Optional<DescribeLoad.Retention> retention) {
         static Summary of(DescribeLoad.Topic topic, Visit.Look look) {
             return new Summary(
                     topic.name(),
@@ -73,7 +76,9 @@ final class TopicViews {
                     topic.bytes(),
                     topic.remoteBytes(),
                     topic.uploadLagMs(),
-                    Optional.ofNullable(look.rates().get(topic.name())));
+                    Optional.ofNullable(look.rates().get(topic.name())),
+                    TopicHealth.of(topic).word(),
+                    topic.retention());
         }
     }
 
@@ -122,8 +127,22 @@ final class TopicViews {
                         "partitions",
                         comparingInt(DescribeLoad.Topic::partitions),
                         "replicas",
-                        comparingInt(DescribeLoad.Topic::replicas)),
+                        comparingInt(DescribeLoad.Topic::replicas),
+                        "health",
+                        comparing(TopicHealth::of).reversed(),
+                        "retention",
+                        comparingLong(
+                                topic -> topic.retention().map(TopicViews::retainedMs).orElse(-1L)),
+                        "cleanupPolicy",
+                        comparing(topic ->
+                                topic.retention()
+                                        .map(DescribeLoad.Retention::cleanupPolicy)
+                                        .orElse(""))),
                 topic -> Summary.of(topic, look));
+    }
+
+    private static long retainedMs(DescribeLoad.Retention retention) {
+        return retention.deletes() && retention.ms() >= 0 ? retention.ms() : Long.MAX_VALUE;
     }
 
     static Topic one(Visit visit, Query query) {

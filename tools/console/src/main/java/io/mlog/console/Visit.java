@@ -78,7 +78,8 @@ final class Visit {
     }
 
     ClusterViews.Overview overview() {
-        return visitor.overview.get(_ -> memory.complete(() -> ClusterViews.overview(this)));
+        return visitor.overview.get(
+                _ -> memory.complete(() -> ClusterViews.overview(this, ClusterViews.MAX_EXAMINED)));
     }
 
     /** The exact lag of every group, which is expensive in a large cluster. */

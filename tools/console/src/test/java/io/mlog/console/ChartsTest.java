@@ -69,6 +69,19 @@ class ChartsTest {
         assertThat(charts.restarted()).containsExactly(new Charts.Restart("c", 900_000));
     }
 
+    @Test
+    void aSmallFullDiskIsShownBeforeLargeDisksWithMoreData() {
+        Map<String, Response> byNode = new TreeMap<>();
+        for (int i = 0; i < 6; i++) {
+            byNode.put(
+                    "large" + i,
+                    history(0, 0, series("diskUsed", "", 28), series("diskSize", "", 100)));
+        }
+        byNode.put("small", history(0, 0, series("diskUsed", "", 9), series("diskSize", "", 10)));
+
+        assertThat(Charts.of(byNode, List.of()).lines()).contains(series("diskUsed", "small", 9));
+    }
+
     private static Response history(long startMs, long sinceMs, Series... series) {
         return new Response(startMs, STEP_MS, sinceMs, false, List.of(series));
     }

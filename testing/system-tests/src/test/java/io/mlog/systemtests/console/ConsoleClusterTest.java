@@ -53,6 +53,8 @@ final class ConsoleClusterTest {
             events.write(cluster.addresses());
             events.searchesAreExact(admin);
             browser.visit("http://" + cluster.node(1).address() + "/brokers")
+                    .play("seeRow", "^node-\\d \\d controller")
+                    .play("seeRow", "^node-\\d \\d voter")
                     .see("node-3")
                     .follow("Overview")
                     .see("No issues found");
@@ -62,6 +64,11 @@ final class ConsoleClusterTest {
             browser.see(
                             "1 partition cannot be read or written; a replica is out of sync in 6 partitions")
                     .see("1 issue found");
+            browser.follow("Topics")
+                    .play("seeRow", "^events under-replicated")
+                    .play("seeRow", "^fragile offline")
+                    .press("Health")
+                    .play("firstRows", "Topics", "fragile", "events");
             browser.follow("fragile").see("Not searched: partition");
             Await.until(
                     LIMIT,

@@ -81,7 +81,7 @@ final class TopicPagesTest {
         browser.follow("Overview")
                 .play("chartShows", "Consumer lag", "analytics 420")
                 .play("chartHad", "Produce latency", "99th percentile [0-9.]+ m?s")
-                .play("chartShows", "Disk use", "node-3 [0-9.]+ [MGT]B")
+                .play("chartShows", "Disk use", "node-3 [0-9]+ %")
                 .accessible();
         browser.follow("node-2")
                 .play("chartShows", "Disk use", "Capacity [0-9.]+ [MGT]B")
@@ -288,6 +288,10 @@ final class TopicPagesTest {
                     .see("more groups may have issues")
                     .see("this page checks only 30 groups")
                     .accessible();
+            browser.follow("Check all groups")
+                    .press("Show all 110")
+                    .see("many-109 is")
+                    .miss("more groups may have issues");
         } finally {
             admin.deleteTopic("busy");
             admin.listGroups().stream()

@@ -66,6 +66,7 @@ final class EveryRouteTest {
                     "GET /",
                     "GET /status",
                     "POST /api/visitor",
+                    "POST /api/cluster",
                     "POST /api/overview",
                     "POST /api/topics",
                     "POST /api/groups",

@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -126,20 +124,15 @@ final class SchemaOptions {
         return new ParameterException(command.commandLine(), message);
     }
 
-    /** Reads one reference. Its name and its subject may contain colons. */
+    /** Reads one reference. */
     static final class ReferenceWord implements ITypeConverter<Schema.Reference> {
-        private static final Pattern FORM = Pattern.compile("([^=]+)=(.+):([1-9][0-9]{0,8})");
-
         @Override
         public Schema.Reference convert(String text) {
-            Matcher parts = FORM.matcher(text);
-            if (!parts.matches()) {
-                throw new TypeConversionException(
-                        "'%s' is not NAME=SUBJECT:VERSION with a version number, such as address.proto=address:1"
-                                .formatted(text));
+            try {
+                return Schema.Reference.parse(text);
+            } catch (IllegalArgumentException malformed) {
+                throw new TypeConversionException(malformed.getMessage());
             }
-            return new Schema.Reference(
-                    parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
         }
     }
 }

@@ -2,6 +2,8 @@ package io.mlog.console.registry;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A schema, with the field names of the REST API.
@@ -16,6 +18,23 @@ public record Schema(String schemaType, List<Reference> references, String schem
 
     /** The version of another subject that a schema uses under {@code name}. */
     public record Reference(String name, String subject, int version) {
+        private static final Pattern FORM = Pattern.compile("([^=]+)=(.+):([1-9][0-9]{0,8})");
+
+        /**
+         * Reads the form of {@link #toString}. The name and the subject may contain colons.
+         *
+         * @throws IllegalArgumentException if the text has another form
+         */
+        public static Reference parse(String text) {
+            Matcher parts = FORM.matcher(text);
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(
+                        "'%s' is not NAME=SUBJECT:VERSION with a version number, such as address.proto=address:1"
+                                .formatted(text));
+            }
+            return new Reference(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
+        }
+
         /** As the option {@code --reference} takes it. */
         @Override
         public String toString() {

@@ -7,6 +7,7 @@ import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
 import { Links } from './links.js';
 import { Overview } from './overview.js';
+import { ClusterName } from './parts.js';
 import { Runbook } from './runbook.js';
 import { Schemas } from './schemas.js';
 import { Security } from './security.js';
@@ -46,6 +47,7 @@ const Account = ({ user, mayChange, logins, session }) => html`
 
 function App() {
   const { data: visitor = {} } = useAnswer('visitor', {}, { once: true });
+  const { data: cluster } = useAnswer('cluster', {}, { everyMs: 30_000 });
   setBroker(visitor.broker);
   const path = ownPath().split('/').slice(1);
   const switchZone = () => {
@@ -56,12 +58,13 @@ function App() {
     <header>
       <a class="skip" href="#main">Skip to content</a>
       <strong class="wide">mlog</strong>
+      <${ClusterName} of=${cluster} />
       <nav aria-label="Sections">${Object.entries(SECTIONS).map(([section, label]) => html`
         <a href=${url(section)} aria-current=${`${ownPath()}/`.startsWith(`${section}/`) ? 'page' : undefined}>${label}</a>`)}
       </nav>
       <${Account} ...${visitor} />
     </header>
-    <main id="main" tabindex="-1"><${Visitor.Provider} value=${visitor}>${page(...path)}<//></main>
+    <main id="main" tabindex="-1"><${Visitor.Provider} value=${{ ...visitor, cluster }}>${page(...path)}<//></main>
     <footer class="buttons">
       <span class="quiet">Times are in ${zone()}</span>
       <button onClick=${switchZone}>${inUtc() ? 'Use local time' : 'Use UTC'}</button>
@@ -73,7 +76,7 @@ function App() {
 function followLink(event) {
   const address = event.target.closest('a:not([target])')?.getAttribute('href') ?? '';
   const modified = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers|console\/(links|runbook|schemas|transactions|security))/.test(address.slice(PREFIX.length));
+  const isPage = address.startsWith(PREFIX) && /^\/($|\?|topics|groups|brokers|console\/(links|runbook|schemas|transactions|security))/.test(address.slice(PREFIX.length));
   if (modified || !isPage) return;
   event.preventDefault();
   go(address);

@@ -18,8 +18,15 @@ function mayStop({ againstStop }) {
   return html`<details><summary>No</summary>${againstStop.map(reason => html`<p>If this broker stopped, ${reason}</p>`)}</details>`;
 }
 
+function role({ node, controller }) {
+  if (controller) return html`<strong>controller</strong>`;
+  return node.roles.includes('voter') ? 'voter' : 'observer';
+}
+
 const COLUMNS = [
   ['Broker', ({ node }) => html`<a href=${brokerUrl(node.id)}>${node.id}</a>`, 'whole'],
+  ['ID', ({ node }) => node.brokerId, 'number'],
+  ['Role', role, 'whole'],
   ['State', ({ node }) => html`<span class=${node.state === 'up' ? '' : 'late'}>${node.state}</span>`, 'whole'],
   ['Address', ({ node }) => node.addr, 'wide whole'],
   ['Version', ({ node }) => node.version, 'wide whole'],
@@ -40,25 +47,30 @@ export const Brokers = () => html`
   <${Title} text="Brokers" />
   <${Answered} answer=${useAnswer('brokers')}>${brokers => html`
     <${Table} label="Brokers" columns=${COLUMNS} rows=${brokers} id=${({ node }) => node.id} />
-    <p class="quiet">“Safe to stop” assumes that you stop only one broker at a time.</p>`}
+    ${!brokers.some(each => each.controller) && html`<p class="finding problem">The cluster has no controller.</p>`}
+    <p class="quiet">
+      The brokers lead ${plural(brokers.reduce((sum, { node }) => sum + node.leads, 0), 'partition')}, including internal topics.${' '}
+      “Safe to stop” assumes that you stop only one broker at a time.
+    </p>`}
   <//>
   <${BackupAge} />
   <${Reassignments} />
   <${Balance} />`;
 
-const facts = node => [
-  node.state, node.addr, `version ${node.version}`, `leads ${plural(node.leads, 'partition')}`, plural(node.replicas, 'replica'),
-].join(' · ');
+const facts = ({ node, controller }) => [
+  `ID ${node.brokerId}`, controller && 'controller', node.state, node.addr, `version ${node.version}`,
+  `leads ${plural(node.leads, 'partition')}`, `${plural(node.replicas, 'replica')}, including internal topics`,
+].filter(Boolean).join(' · ');
 
 export function Broker({ node }) {
   const brokers = useAnswer('brokers', { plain: 'true' }, { everyMs: 5000 });
   const { data: plan, problem } = useAnswer('balance', {}, { everyMs: 5000 });
   // A user who may not describe the cluster may not alter it either.
   const denied = problem?.status === 403;
-  const present = brokers.data?.find(each => each.node.id === node)?.node;
+  const present = brokers.data?.find(each => each.node.id === node);
   // The dialog outlives the broker that it removes.
   const known = useRef();
-  known.current = present ?? known.current;
+  known.current = present?.node ?? known.current;
   const leaving = plan?.brokers.some(each => each.node === node && each.state === 'leaving');
   return html`
     <${Title} text=${node}>

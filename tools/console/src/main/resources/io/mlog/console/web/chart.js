@@ -10,7 +10,7 @@ function isolated({ data }, line) {
   return data[line].flatMap((value, at, all) => (value !== null && (all[at - 1] ?? all[at + 1] ?? null) === null ? [at] : []));
 }
 
-function options(Plot, { lines, format }, width, onCursor) {
+function options(Plot, { lines, format, max }, width, onCursor) {
   const axis = { stroke: color('quiet'), font: '11px system-ui, sans-serif', ticks: { show: false }, grid: { stroke: color('rule'), width: 1 } };
   return {
     width,
@@ -20,7 +20,7 @@ function options(Plot, { lines, format }, width, onCursor) {
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     tzDate: ms => (inUtc() ? Plot.tzDate(new Date(ms), 'Etc/UTC') : new Date(ms)),
-    scales: { y: { range: (_, least, most) => [0, most ? Plot.rangeNum(0, Math.max(4, most), 0.1, true)[1] : 4] } },
+    scales: { y: { range: max ? [0, max] : (_, least, most) => [0, most ? Plot.rangeNum(0, Math.max(4, most), 0.1, true)[1] : 4] } },
     axes: [
       { ...axis, size: 24, space: 64, grid: { show: false }, values: (_, ticks) => ticks.map(ms => second(ms).slice(11, 16)) },
       { ...axis, size: 68, space: 28, incrs: Array.from({ length: 48 }, (_, n) => [1, 2, 5][n % 3] * 10 ** Math.floor(n / 3)), values: (_, ticks) => ticks.map(format) },
@@ -56,11 +56,11 @@ function usePlot(box, chart, onCursor) {
   return plot;
 }
 
-/** `lines` are `{label, values, href}`, with a value or null for each of the `times`. */
-export function Chart({ title, times, lines, format }) {
+/** `lines` are `{label, values, href}`, with a value or null for each of the `times`. `max` fixes the top of the axis. */
+export function Chart({ title, times, lines, format, max }) {
   const box = useRef();
   const [cursor, setCursor] = useState();
-  const plot = usePlot(box, { lines, format }, setCursor);
+  const plot = usePlot(box, { lines, format, max }, setCursor);
   useEffect(() => {
     if (plot?.series.length === lines.length + 1) plot.setData([times, ...lines.map(line => line.values)]);
   }, [plot, times]);

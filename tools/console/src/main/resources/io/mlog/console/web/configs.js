@@ -20,9 +20,16 @@ const GROUPS = [
   ['Segments', /segment|index/],
   ['Other', /./],
 ];
-const ORDER = ['Changed for this topic', ...GROUPS.slice(1).map(([label]) => label), GROUPS[0][0]];
+const CHANGED = 'Changed for this topic';
 
-const groupOf = ({ name, source }) => (source === 'topic' ? ORDER[0] : GROUPS.find(([, names]) => names.test(name))[0]);
+const groupOf = ({ name, source }) => (source === 'topic' ? CHANGED : GROUPS.find(([, names]) => names.test(name))[0]);
+
+/** The configs that have no effect on this topic come last. */
+function groupOrder(configs) {
+  const [ineffective, tiering, retention, ...others] = GROUPS.map(([label]) => label);
+  const tiered = configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true');
+  return [CHANGED, retention, ...(tiered ? [tiering, ...others] : [...others, tiering]), ineffective];
+}
 
 function Value({ name, value }) {
   const readable = inUnits(name, value);
@@ -60,7 +67,7 @@ export function TopicConfigs({ topic }) {
   ];
   return html`
     <${Answered} answer=${useAnswer('configs', { topic }, RARELY)}>${configs => (configs.length ? html`
-      <div class="configs">${ORDER.map(label => html`
+      <div class="configs">${groupOrder(configs).map(label => html`
         <${Section} key=${label} label=${label} columns=${columns} rows=${configs.filter(config => groupOf(config) === label)} id=${row => row.name} />`)}
       </div>` : html`<p>You are not authorized to view the configs of this topic.</p>`)}
     <//>`;

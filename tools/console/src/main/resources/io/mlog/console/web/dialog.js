@@ -1,6 +1,6 @@
 // The frame of every command.
 import { html, useContext, useLayoutEffect, useRef, useState, Visitor } from './ui.js';
-import { Problem, Shell } from './parts.js';
+import { ClusterName, Problem, Shell } from './parts.js';
 
 /** A button that opens a dialog with the other properties; nothing where the console is read-only. */
 export function Action({ label, name, dialog, primary, ...properties }) {
@@ -21,6 +21,7 @@ export function useForm(initial) {
 /** Closes when `run` has succeeded, unless it `stays`; shows a refusal, and the same for a `shell`. */
 export function Dialog({ title, verb, run, shell, stays, danger, disabled, onClose, children }) {
   const dialog = useRef();
+  const { cluster } = useContext(Visitor);
   const [{ busy, problem }, setState] = useState({});
   useLayoutEffect(() => dialog.current.showModal(), []);
   const close = () => dialog.current?.close();
@@ -43,7 +44,7 @@ export function Dialog({ title, verb, run, shell, stays, danger, disabled, onClo
   return html`
     <dialog ref=${dialog} aria-label=${title} onClose=${onClose}>
       <form onSubmit=${submit}>
-        <h2>${title}</h2>
+        <div class="apart"><h2>${title}</h2><${ClusterName} of=${cluster} /></div>
         ${children}
         <div><span class="quiet">Equivalent command</span><${Shell}>${shell}<//></div>
         <${Problem} of=${problem} />

@@ -1,6 +1,12 @@
-// Findings, each with links to its runbook entry and to the page on which it can be fixed.
-import { html } from './ui.js';
+// Findings by cause, with their commands and with links to the runbook and to the page on which each can be fixed.
+import { html, useState } from './ui.js';
 import { SCHEMAS_PATH, brokerUrl, groupUrl, linkUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
+import { commandsOf } from './finding-commands.js';
+import { number, plural } from './format.js';
+import { Shell } from './parts.js';
+
+/** Further findings of the same cause are folded, so that the other causes stay in view. */
+const UNFOLDED = 10;
 
 const OF_STORE = ['WRONG_STORE', 'UPLOADS_BEHIND', 'REMOTE_READ_FAILED', 'LEADER_REBUILDING', 'FOLLOWER_NEEDS_STORE', 'BACKUP_OVERDUE'];
 
@@ -27,12 +33,32 @@ function isHere(address) {
 
 export const RunbookLink = ({ of, target }) => html`<a class="remedy" href=${runbookUrl(of.cause)} target=${target}>What to do</a>`;
 
-export const Findings = ({ of }) => of.map(finding => {
+function Finding({ of: finding }) {
   const [address, label] = remedy(finding);
   return html`
-    <p class="finding ${finding.level}">
-      <span>${finding.sentence}</span>
-      ${!isHere(address) && html`<a href=${address}>${label}</a>`}
-      <${RunbookLink} of=${finding} />
-    </p>`;
-});
+    <li>
+      <p><span>${finding.sentence}</span>${!isHere(address) && html`<a href=${address}>${label}</a>`}</p>
+      ${commandsOf(finding).map(command => html`<${Shell} key=${command}>${command}<//>`)}
+    </li>`;
+}
+
+function Cause({ findings }) {
+  const [unfolded, setUnfolded] = useState(false);
+  const [first] = findings;
+  return html`
+    <div class="finding cause ${first.level}" role="group" aria-label=${first.cause}>
+      <div class="apart">
+        <span><strong>${first.cause}</strong> · ${plural(findings.length, first.level)}</span>
+        <${RunbookLink} of=${first} />
+      </div>
+      <ul>${(unfolded ? findings : findings.slice(0, UNFOLDED)).map(finding => html`<${Finding} of=${finding} />`)}</ul>
+      ${findings.length > UNFOLDED && html`
+        <button type="button" aria-expanded=${unfolded} onClick=${() => setUnfolded(!unfolded)}>
+          ${unfolded ? 'Show fewer' : `Show all ${number(findings.length)}`}
+        </button>`}
+    </div>`;
+}
+
+export const Findings = ({ of }) => Array.from(
+  Map.groupBy(of, ({ level, cause }) => `${level} ${cause}`),
+  ([key, findings]) => html`<${Cause} key=${key} findings=${findings} />`);

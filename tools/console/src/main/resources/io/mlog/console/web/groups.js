@@ -15,12 +15,13 @@ import { PagedTable, Paging, Section } from './table.js';
 const nameCell = group => html`
   <a href=${groupUrl(group.name)}>${group.name || '(no name)'}</a>${group.share && html` <span class="quiet">share group</span>`}`;
 
-/** The columns for these groups; `detailed` adds those of share groups, if there is one. */
+/** The columns for these groups; `detailed` adds the state, and the columns of share groups if there is one. */
 export function groupColumns(groups, { detailed = true } = {}) {
   const anyShare = groups.some(group => group.share);
   const atLeast = group => (group.partial || group.share?.complete === false ? '+' : '');
   return [
     ['Group', nameCell, 'name', 'name'],
+    ...(detailed ? [['State', group => group.state, 'word', 'state']] : []),
     [anyShare ? 'Lag or backlog' : 'Lag', group => (group.known ? number(group.records) + atLeast(group) : '–'), 'number', 'records'],
     ['Time lag', group => html`<${Behind} ...${group} />`, 'number', 'waitingMs'],
     ['Members', group => group.members, 'number wide', 'members'],

@@ -11,27 +11,32 @@ const MIN_INTERVALS = 20;
 const perSecond = count => `${bytes(count)}/s`;
 const groupLine = name => ({ label: name, href: groupUrl(name) });
 
-/** Each chart has a title, a format, and for each of its metrics a function that labels a line. */
+/** Each chart has a title, a format, for each of its metrics a function that labels a line, and optionally a fixed maximum. */
 const CHARTS = [
   ['Throughput', perSecond, { bytesIn: () => ({ label: 'In' }), bytesOut: () => ({ label: 'Out' }) }],
   ['Produce latency', micros, { produceP50: () => ({ label: 'Median' }), produceP99: () => ({ label: '99th percentile' }) }],
   ['Consumer lag in records', compact, { lag: groupLine }],
   ['Partial lag, without unavailable partitions', count => `${compact(count)}+`, { partialLag: groupLine }],
   ['Size on disk, without replicas', bytes, { size: () => ({ label: 'Size' }) }],
-  ['Disk use', bytes, { diskUsed: name => ({ label: name, href: brokerUrl(name) }) }],
 ];
 
-const ONE_DISK = { diskUsed: () => ({ label: 'Used' }), diskSize: () => ({ label: 'Capacity' }) };
+const ONE_DISK = ['Disk use', bytes, { diskUsed: () => ({ label: 'Used' }), diskSize: () => ({ label: 'Capacity' }) }];
+const ALL_DISKS = ['Disk use', percent => `${Math.round(percent)} %`, { diskPercent: name => ({ label: name, href: brokerUrl(name) }) }, 100];
 
-function charts({ startMs, stepMs, lines }, oneBroker) {
+const diskPercents = lines => lines.filter(line => line.metric === 'diskUsed').map(({ name, values }) => {
+  const sizes = lines.find(line => line.metric === 'diskSize' && line.name === name)?.values ?? [];
+  return { metric: 'diskPercent', name, values: values.map((used, at) => (used >= 0 && sizes[at] > 0 ? (100 * used) / sizes[at] : -1)) };
+});
+
+function charts({ startMs, stepMs, lines: measured }, oneBroker) {
+  const lines = [...measured, ...diskPercents(measured)];
   // The time before the first measurement is left out, so that a young broker's charts are readable.
   const first = Math.min(...lines.map(({ values }) => values.findIndex((value, at) => value >= 0 || at === values.length - MIN_INTERVALS)));
   const times = lines[0]?.values.map((_, at) => startMs + at * stepMs).slice(first);
-  return CHARTS.map(([title, format, metrics]) => {
-    const labels = oneBroker && metrics.diskUsed ? ONE_DISK : metrics;
+  return [...CHARTS, oneBroker ? ONE_DISK : ALL_DISKS].map(([title, format, labels, max]) => {
     const drawn = lines.filter(line => labels[line.metric])
       .map(({ metric, name, values }) => ({ ...labels[metric](name), values: values.slice(first).map(value => (value < 0 ? null : value)) }));
-    return drawn.length > 0 && html`<${Chart} key=${title} title=${title} format=${format} times=${times} lines=${drawn} />`;
+    return drawn.length > 0 && html`<${Chart} key=${title} title=${title} format=${format} max=${max} times=${times} lines=${drawn} />`;
   });
 }
 

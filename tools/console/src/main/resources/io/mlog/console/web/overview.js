@@ -1,5 +1,5 @@
 // The first page: whether anything is wrong, who is behind, what is busy.
-import { url } from './address.js';
+import { here, parameters, url } from './address.js';
 import { html } from './ui.js';
 import { useAnswer } from './api.js';
 import { bytes, number, plural } from './format.js';
@@ -26,23 +26,33 @@ const Top = ({ title, of, columns, more, empty }) => html`
 
 const size = all => (all.remoteBytes ? `${bytes(all.bytes)} local, ${bytes(all.remoteBytes)} remote` : bytes(all.bytes));
 
+const partitions = ({ partitions: own, internalPartitions: internal }) =>
+  plural(own, 'partition') + (internal ? ` (${number(own + internal)} including internal topics)` : '');
+
 const totals = all => [
-  plural(all.brokers, 'broker'), plural(all.topics.all, 'topic'), plural(all.partitions, 'partition'),
+  plural(all.brokers, 'broker'), plural(all.topics.all, 'topic'), partitions(all),
   `${plural(all.records, 'record')} (${size(all)})`, plural(all.groups.all, 'consumer group'),
 ].join(' · ');
 
+function Omitted({ findings, notes, unexamined }) {
+  const omitted = findings.all + notes.all - findings.rows.length - notes.rows.length;
+  return html`
+    ${unexamined > 0 && html`
+      <p>${plural(unexamined, 'more group')} may have issues: this page checks only 30 groups. <a href=${here({ allGroups: 1 })}>Check all groups</a></p>`}
+    ${omitted > 0 && html`
+      <p>To list ${plural(omitted, 'more finding')} with the same causes, run:</p>
+      <${Shell}>${mlog('why cluster')}<//>`}`;
+}
+
 export function Overview() {
-  const answer = useAnswer('overview');
+  const { allGroups } = parameters();
+  const answer = useAnswer('overview', { allGroups }, allGroups ? { everyMs: 15_000 } : {});
   return html`
     <${Title} text=${verdict(answer)}><${NewTopic} /><//>
     <${Answered} answer=${answer}>${all => html`
       <p class="quiet">${totals(all)}</p>
       <${Findings} of=${[...all.findings.rows, ...all.notes.rows]} />
-      ${(all.unexamined > 0 || [all.findings, all.notes].some(list => list.all > list.rows.length)) && html`
-        <p>
-          ${all.unexamined ? `${plural(all.unexamined, 'more group')} may have issues: this page checks only 30 groups.` : 'Only the most severe issues are shown.'} To list all issues, run:
-        </p>
-        <${Shell}>${mlog('why cluster')}<//>`}
+      <${Omitted} ...${all} />
       <${History} brokers="1" groups=${all.groups.rows.map(group => group.name)} />
       <div class="halves">
         <${Top} title="Groups with the highest time lag" of=${all.groups} columns=${groupColumns(all.groups.rows, { detailed: false })}

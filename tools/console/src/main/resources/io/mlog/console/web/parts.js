@@ -1,14 +1,26 @@
 // What several pages show.
-import { html, useEffect } from './ui.js';
+import { html, useContext, useEffect, Visitor } from './ui.js';
 import { go, here, parameters } from './address.js';
+import { Copy } from './copy.js';
 import { duration, number } from './format.js';
 
 /** The heading of the page and the title of its window, with the page's commands beside it. */
 export function Title({ text, children }) {
+  const { cluster } = useContext(Visitor);
+  const title = [text, cluster?.name ?? cluster?.id, 'mlog'].filter(Boolean).join(' · ');
   useEffect(() => {
-    document.title = `${text} · mlog`;
-  }, [text]);
+    document.title = title;
+  }, [title]);
   return html`<div class="title"><h1>${text}</h1><div class="buttons">${children}</div></div>`;
+}
+
+/** The cluster's name, or else its ID, in a color that is derived from that text. */
+export function ClusterName({ of: cluster }) {
+  if (!cluster) return null;
+  const text = cluster.name ?? cluster.id;
+  const hue = [...text].reduce((hash, character) => ((hash + character.charCodeAt(0)) * 197) % 359, 0);
+  const hint = cluster.name ? `Cluster ${text}, ID ${cluster.id}` : `Cluster ID ${text}. To name the cluster, change the setting cluster-name.`;
+  return html`<span class="cluster" style=${{ '--hue': `${hue}` }} title=${hint}>${text}</span>`;
 }
 
 export const Problem = ({ of }) => of && html`<p class="finding problem" role="alert">${of.message}</p>`;
@@ -42,7 +54,8 @@ export const NameFilter = ({ label = 'Filter by name' }) => html`
       onInput=${event => go(here({ like: event.target.value, skip: '' }), { replace: true })} />
   </div>`;
 
-export const Shell = ({ children }) => html`<pre class="shell" tabindex="0">${children}</pre>`;
+export const Shell = ({ children }) => html`
+  <div class="command"><pre class="shell" tabindex="0">${children}</pre><${Copy} text=${[children].flat().join('')} label="Copy command" /></div>`;
 
 export function Behind({ known = true, records, waitingMs }) {
   if (!known || !records) return html`<span class="quiet">${known ? 'none' : 'unknown'}</span>`;

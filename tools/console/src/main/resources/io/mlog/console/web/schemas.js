@@ -2,13 +2,14 @@
 import { html } from './ui.js';
 import { go, here, parameters, subjectUrl } from './address.js';
 import { useAnswer } from './api.js';
+import { Action } from './dialog.js';
 import { plural } from './format.js';
 import { Answered, NameFilter, Shell, Title } from './parts.js';
+import { RegisterSchema, TYPES } from './register-schema.js';
 import { mlog } from './shell.js';
 import { PagedTable, Table } from './table.js';
 
 const RARELY = { everyMs: 10_000 };
-const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 const CHANGES = { '+': 'added', '-': 'removed', '@': 'quiet' };
 
 const typeName = type => TYPES[type] ?? type;
@@ -34,7 +35,7 @@ const NoSchemas = () => html`
 function Subjects() {
   const none = parameters().like ? html`<p>No subject matches this filter.</p>` : html`<${NoSchemas} />`;
   return html`
-    <${Title} text="Schemas" />
+    <${Title} text="Schemas"><${Action} label="Register schema…" dialog=${RegisterSchema} /><//>
     <${NameFilter} />
     <${Answered} answer=${useAnswer('schemas', parameters(), RARELY)}>${subjects => html`
       <${PagedTable} label="Subjects" of=${subjects} columns=${COLUMNS} id=${row => row.subject} empty=${none} />`}
@@ -84,11 +85,14 @@ function Versions({ subject, versions, version, level, schema }) {
     <${Definition} of=${schema} />`;
 }
 
-const Subject = ({ subject }) => html`
-  <${Title} text=${subject} />
-  <${Answered} answer=${useAnswer('subject', { subject, version: parameters().version }, RARELY)}>
-    ${found => html`<${Versions} subject=${subject} ...${found} />`}
-  <//>`;
+function Subject({ subject }) {
+  const answer = useAnswer('subject', { subject, version: parameters().version }, RARELY);
+  return html`
+    <${Title} text=${subject}>
+      ${answer.data && html`<${Action} label="Register new version…" dialog=${RegisterSchema} subject=${subject} base=${answer.data.schema} />`}
+    <//>
+    <${Answered} answer=${answer}>${found => html`<${Versions} subject=${subject} ...${found} />`}<//>`;
+}
 
 const Identified = ({ id }) => html`
   <${Title} text="Schema ${id}" />

@@ -30,14 +30,16 @@ export function setBroker(address) {
   broker = address;
 }
 
-/** A command with the flags that have a value: true is a flag without an argument, and a list repeats its flag. */
-export function mlog(words, flags) {
+/** A command with the flags that have a value: true is a flag without an argument, and a list repeats its flag. The `operands` are quoted. */
+export function mlog(words, flags, ...operands) {
   const port = location.port || (location.protocol === 'https:' ? 443 : 80);
   const given = Object.entries({ addrs: PREFIX ? broker : `${location.hostname}:${port}`, ...flags })
     .flatMap(([flag, values]) => [values].flat().map(value => [flag, value]))
     .filter(([, value]) => value || value === 0);
   // A shell would cut the value at the NUL, and the command would act on a different name.
-  if (given.some(([, value]) => String(value).includes('\0'))) return '# No command can pass a NUL character as an argument.';
+  if ([...given.flat(), ...operands].some(value => String(value).includes('\0'))) return '# No command can pass a NUL character as an argument.';
   const options = given.map(([flag, value]) => (value === true ? `--${flag}` : option(flag, String(value))));
-  return ['mlog', words, ...options].join(' ');
+  const names = operands.map(quoted);
+  const rest = operands.some(name => name.startsWith('-')) ? [...options, '--', ...names] : [...names, ...options];
+  return ['mlog', words, ...rest].join(' ');
 }

@@ -3,7 +3,7 @@ import { html } from './ui.js';
 import { parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
-import { bytes, number } from './format.js';
+import { bytes, inUnits, number } from './format.js';
 import { Answered, NameFilter, Shell, Title } from './parts.js';
 import { mlog } from './shell.js';
 import { PagedTable } from './table.js';
@@ -18,11 +18,22 @@ export const TOPIC_COLUMNS = [
 
 const REMOTE_SIZE = ['Remote size', topic => (topic.remoteBytes ? bytes(topic.remoteBytes) : '–'), 'number wide', 'remoteBytes'];
 
+/** The limits have no effect on a topic that is only compacted. */
+function retention({ cleanupPolicy, ms, bytes: size }) {
+  const limit = (name, value, scope = '') => value >= 0 && value < 2 ** 63 && (inUnits(name, `${value}`) ?? `0 ${name}`) + scope;
+  const limits = cleanupPolicy.includes('delete') ? [limit('ms', ms), limit('bytes', size, ' per partition')] : [];
+  return limits.filter(Boolean).join(' or ') || 'unlimited';
+}
+
 const columns = topics => [
-  ...TOPIC_COLUMNS,
+  TOPIC_COLUMNS[0],
+  ['Health', ({ health }) => html`<span class=${health === 'healthy' ? 'quiet' : 'late'}>${health}</span>`, 'word', 'health'],
+  ...TOPIC_COLUMNS.slice(1),
   ...(topics.some(topic => topic.remoteBytes) ? [REMOTE_SIZE] : []),
   ['Partitions', topic => number(topic.partitions), 'number wide', 'partitions'],
   ['Replication factor', topic => topic.replicas, 'number wide', 'replicas'],
+  ['Retention', topic => (topic.retention ? retention(topic.retention) : '–'), 'wide word', 'retention'],
+  ['Cleanup policy', topic => topic.retention?.cleanupPolicy ?? '–', 'wide word', 'cleanupPolicy'],
 ];
 
 export const NewTopic = () => html`<${Action} label="Create topic…" dialog=${CreateTopic} />`;

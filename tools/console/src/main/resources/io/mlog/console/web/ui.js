@@ -6,5 +6,5 @@ export { render } from './lib/preact.js';
 export { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from './lib/hooks.js';
 export const html = htm.bind(h);
 
-/** Who looks, and whether commands are offered. */
+/** The user, whether commands are offered, and the `cluster` with its ID and name. */
 export const Visitor = createContext({});

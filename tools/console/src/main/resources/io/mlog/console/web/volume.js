@@ -1,7 +1,7 @@
 // The strip of how much was written when. A click or an arrow key goes to that time.
 import { html } from './ui.js';
 import { useAnswer } from './api.js';
-import { plural, second } from './format.js';
+import { inUnits, plural, second } from './format.js';
 
 export function Volume({ topic, before, onPick }) {
   const { data } = useAnswer('volume', { topic }, { everyMs: 30_000 });
@@ -16,8 +16,9 @@ export function Volume({ topic, before, onPick }) {
   const chosen = before ? within(Math.ceil((before - fromMs) / barMs) - 1) : last;
   const pick = bar => onPick(bar === last ? '' : endOf(bar));
   const told = bar => `${plural(bars[bar], 'record')} up to ${second(endOf(bar))}`;
-  // Square roots, or one busy hour would flatten all others.
-  const height = count => (count ? Math.max(0.06, Math.sqrt(count / Math.max(...bars))) : 0);
+  const most = Math.max(...bars);
+  // The minimum keeps a bar with a few records visible.
+  const height = count => (count ? Math.max(0.03, count / most) : 0);
 
   function move(event) {
     const bar = { ArrowLeft: chosen - 1, ArrowRight: chosen + 1, Home: 0, End: last }[event.key];
@@ -28,6 +29,7 @@ export function Volume({ topic, before, onPick }) {
 
   return html`
     <div class="volume">
+      <div class="scale quiet">${plural(most, 'record')} per ${inUnits('ms', `${barMs}`)?.replace(/^1 /, '')}</div>
       <svg viewBox="0 0 ${bars.length} 1" preserveAspectRatio="none" tabindex="0" onKeyDown=${move}
         role="slider" aria-label="Records produced over time" aria-valuemin="0" aria-valuemax=${last}
         aria-valuenow=${chosen} aria-valuetext=${told(chosen)}>

@@ -1,14 +1,17 @@
 // Writing a record, a new one or an old one again. What is not edited keeps its bytes.
-import { html, useState } from './ui.js';
+import { html, useEffect, useState } from './ui.js';
 import { go, parameters, recordUrl } from './address.js';
-import { command, useAnswer } from './api.js';
+import { ask, command, useAnswer } from './api.js';
 import { Dialog, useForm } from './dialog.js';
 import { indented, recordLine } from './format.js';
 import { afterInput, joined, split } from './line-endings.js';
-import { Field } from './parts.js';
+import { Field, Problem } from './parts.js';
+import { TYPES } from './register-schema.js';
 import { mlog, quotedJson } from './shell.js';
 
 const LONGEST_COMMAND = 4000;
+const SCHEMA_LOOKUP_MS = 10_000;
+const NEW_RECORD = { value: { text: '' }, headers: [] };
 const FORMS = { text: 'Text', base64: 'Base64', none: 'Null' };
 
 function editable(data) {
@@ -65,14 +68,46 @@ function EditedMessageField({ record, changed, ...input }) {
   return html`<${MessageField} required=${changed && data?.schema.type === 'PROTOBUF' && !isFirstMessage(record)} ...${input} />`;
 }
 
+/** `{pending, latest, problem}` of the schema for a topic's values. Records can also be produced while the registry is unavailable. */
+function useTopicSchema(topic, wanted) {
+  const [state, setState] = useState({ pending: wanted });
+  useEffect(() => {
+    if (!wanted) return;
+    ask('topic-schema', { topic }, { signal: AbortSignal.timeout(SCHEMA_LOOKUP_MS) }).then(
+      ({ value }) => setState({ latest: value }),
+      // A registry that is turned off responds with a status below 500.
+      problem => setState({ problem: problem.status < 500 ? undefined : problem }));
+  }, []);
+  return state;
+}
+
+function SampleButton({ of: query, replaces, onSample }) {
+  const [problem, setProblem] = useState();
+  async function insert() {
+    try {
+      const { json } = await ask('schema-sample', query);
+      if (json) onSample(indented(json));
+      setProblem(!json && { message: 'The broker cannot build a sample of this schema. Enter the value as JSON.' });
+    } catch (error) {
+      setProblem(error);
+    }
+  }
+  return html`
+    <div><button type="button" onClick=${insert}>${replaces ? 'Replace with sample value' : 'Insert sample value'}</button></div>
+    <${Problem} of=${problem} />`;
+}
+
 /** A decoded value is edited as JSON, and is encoded again only if it or its schema was changed. */
-export function WriteRecord({ topic, record = { value: { text: '' }, headers: [] }, onClose }) {
+export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
   const decoded = record.decoded?.value?.json && !record.decoded.value.cut ? record.decoded.value : undefined;
   const [json] = useState(() => decoded && indented(decoded.json));
   const [key, setKey] = useState(editable(record.key));
   const [value, setValue] = useState(editable(decoded ? { text: json } : record.value));
   const [headers, setHeaders] = useState(record.headers.map(header => ({ ...header, value: editable(header.value) })));
-  const [{ partition, schema, message }, field] = useForm({ partition: record.partition ?? '', schema: `${decoded?.schemaId ?? ''}`, message: '' });
+  const { pending, latest, problem } = useTopicSchema(topic, record === NEW_RECORD);
+  const [form, field] = useForm({ partition: record.partition ?? '', schema: decoded?.schemaId?.toString(), message: '' });
+  const { partition, schema = latest ? 'latest' : '', message } = form;
+  const selected = schema.trim() === 'latest' && latest;
   const kept = decoded && edited(value)?.text === json && schema === `${decoded.schemaId}` && !message;
   const encoding = kept || !schema.trim() ? {} : { schema: schema.trim(), message: message.trim() };
   const line = recordLine({
@@ -90,15 +125,19 @@ export function WriteRecord({ topic, record = { value: { text: '' }, headers: []
   }
 
   return html`
-    <${Dialog} title="Produce a record" verb="Produce" run=${run} shell=${shell} onClose=${onClose}>
+    <${Dialog} title="Produce a record" verb="Produce" run=${run} shell=${shell} disabled=${pending} onClose=${onClose}>
       <${DataField} label="Key" of=${key} onChange=${setKey} />
-      <${DataField} label="Value" rows=${decoded ? 10 : 5} of=${value} onChange=${setValue} />
+      <${DataField} label="Value" rows=${decoded || latest ? 10 : 5} of=${value} onChange=${setValue} />
+      ${encoding.schema && !decoded && html`
+        <${SampleButton} of=${{ topic, ...encoding }} replaces=${Boolean(value.typed)} onSample=${text => setValue(editable({ text }))} />`}
       <div class="fields">
-        <${Field} label="Encode JSON with schema (latest or an ID)" placeholder="no encoding" ...${field('schema')} />
-        ${schema && (decoded
+        <${Field} label="Encode JSON with schema (latest or an ID)" placeholder="no encoding" ...${field('schema')} value=${schema} />
+        ${schema && (!selected || selected.schemaType === 'PROTOBUF') && (decoded
           ? html`<${EditedMessageField} record=${record} changed=${!kept} ...${field('message')} />`
           : html`<${MessageField} ...${field('message')} />`)}
       </div>
+      ${selected && html`<p class="quiet">${selected.subject}, version ${selected.version} · ${TYPES[selected.schemaType]} · schema ID ${selected.id}</p>`}
+      ${problem && html`<p class="finding warning">The topic's schema could not be looked up: ${problem.message}</p>`}
       <${Headers} of=${headers} onChange=${setHeaders} />
       <${Field} label="Partition" type="number" min="0" placeholder="automatic" ...${field('partition')} />
     <//>`;
