@@ -8,6 +8,7 @@ import io.mlog.cli.apply.ExportCommand;
 import io.mlog.cli.bench.BenchCommand;
 import io.mlog.cli.cluster.ClusterCommand;
 import io.mlog.cli.cluster.ConfigCommand;
+import io.mlog.cli.completion.Completer;
 import io.mlog.cli.completion.CompletionCommand;
 import io.mlog.cli.context.ContextCommand;
 import io.mlog.cli.files.DumpCommand;
@@ -37,9 +38,9 @@ import io.mlog.cli.train.TrainCommandsCommand;
 import io.mlog.cli.transaction.TransactionCommand;
 import io.mlog.cli.why.WhyCommand;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -101,9 +102,6 @@ public final class Mlog {
 
     private static final String HELP = "help";
 
-    /** They run or describe the others. */
-    private static final Set<String> OF_ALL = Set.of("train-commands", "completion");
-
     @Option(
             names = "--verbose",
             scope = ScopeType.INHERIT,
@@ -117,7 +115,13 @@ public final class Mlog {
         int status;
         try {
             ProcessLocale.useEnglish();
-            status = run(arranged(List.of(args)));
+            status =
+                    args.length == 3 && args[0].equals(Completer.WORD)
+                            ? complete(
+                                    args[1],
+                                    args[2],
+                                    new PrintWriter(System.out, false, Charset.defaultCharset()))
+                            : run(arranged(List.of(args)));
         } catch (RuntimeException | Error e) {
             // Such as a missing class after the jars were replaced. Other threads would keep the
             // process alive, and a shutdown hook might not finish.
@@ -145,6 +149,11 @@ public final class Mlog {
         return commandLine(words).execute(words.toArray(String[]::new));
     }
 
+    /** Serves the completion script; see {@link Completer#print}. */
+    static int complete(String shell, String line, PrintWriter out) {
+        return new Completer(COMMANDS, Mlog::commandLine).print(shell, line, out);
+    }
+
     /** The words of a call as the command line expects them. */
     public static List<String> arranged(List<String> words) {
         return Words.arranged(COMMANDS, words);
@@ -158,7 +167,8 @@ public final class Mlog {
     /** The command line with the commands that {@code words} need, as {@link #main} runs it. */
     public static CommandLine commandLine(List<String> words) {
         CommandLine line = new CommandLine(new Mlog());
-        boolean all = words.isEmpty() || OF_ALL.contains(words.getFirst());
+        // The training command runs the others.
+        boolean all = words.isEmpty() || words.getFirst().equals("train-commands");
         COMMANDS.addTo(line, all ? List.of() : words);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);

@@ -60,6 +60,7 @@ final class ClusterPagesTest {
                         .press("Change retention-ms")
                         .fill(VALUE, "172800000")
                         .see("2 days")
+                        .fill(VALUE, "48h")
                         .accessible();
         browser.press("Change")
                 .play("closed")

@@ -168,7 +168,7 @@ final class SecurityPagesTest {
                         .accessible();
         browser.press("Change the quota of user <default>")
                 .fill("Produced bytes per second", "")
-                .fill("Consumed bytes per second", "8000000");
+                .fill("Consumed bytes per second", "8 MB/s");
         console.runShownCommand().ok();
         browser.press("Change").play("closed").see("8.0 MB/s");
         assertThat(admin.listQuotas())

@@ -332,6 +332,16 @@ final class TopicPagesTest {
                 .press("Change")
                 .play("closed")
                 .see("5400000");
+        browser.press("Change retention.ms")
+                .see("m (minutes)")
+                .fill("Value (leave empty for the default)", "<b>1</b>M")
+                .press("Change")
+                .see("'<b>1</b>M' is invalid")
+                .accessible()
+                .fill("Value (leave empty for the default)", "2d")
+                .press("Change")
+                .play("closed")
+                .see("172800000");
 
         console.asReader("/topics/news/settings").see("not authorized to view the configs");
     }

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.cli.terminal.Contexts;
 import io.mlog.scale.Scale;
 import java.io.File;
 import java.io.IOException;
@@ -16,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * How to start a process: command, what is added to the environment, and files for stdin and
  * stdout. The child inherits the environment without any {@code MLOG_} variable but {@code
- * MLOG_JAVA_HOME}. {@code MLOG_JVM_OPTS} defaults to {@link #JVM_OPTIONS}, and {@code MLOG_CONTEXT}
- * to none.
+ * MLOG_JAVA_HOME}. {@code MLOG_JVM_OPTS} defaults to {@link #JVM_OPTIONS}. A developer's selected
+ * context does not apply.
  *
  * @param stdin the file to read; empty: the test writes to {@link Child#stdin()}
  * @param stdout the file to write; empty: captured, see {@link Child#out()}
@@ -136,7 +137,10 @@ public record Launch(
                 .keySet()
                 .removeIf(name -> name.startsWith("MLOG_") && !name.equals("MLOG_JAVA_HOME"));
         builder.environment().put("MLOG_JVM_OPTS", JVM_OPTIONS);
-        builder.environment().put("MLOG_CONTEXT", "none");
+        // Only if needed, because brokers of older releases warn about the variable.
+        if (new Contexts(System.getenv()).hasSelection()) {
+            builder.environment().put("MLOG_CONTEXT", "none");
+        }
         builder.environment().putAll(environment);
         stdin.ifPresent(file -> builder.redirectInput(file.toFile()));
         stdout.ifPresent(file -> builder.redirectOutput(file.toFile()));

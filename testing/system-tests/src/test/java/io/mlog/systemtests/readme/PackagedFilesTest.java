@@ -17,6 +17,7 @@ class PackagedFilesTest {
     private static final String PACKAGE =
             """
             for name in bin docs infra scripts LICENSE NOTICE CHANGELOG.md; do cp -R "$1/$name" .; done
+            mkdir -p tools/cli/src/main && cp -R "$1/tools/cli/src/main/resources" tools/cli/src/main
             mkdir -p dist/lib target/runtime
             echo 'echo 1.0.0 1700000000' >scripts/release-name
             scripts/package files
@@ -26,7 +27,8 @@ class PackagedFilesTest {
             """;
 
     @Test
-    void thePackagesHaveTheAlertRulesAndTheDashboard(@TempDir Path copy) throws Exception {
+    void thePackagesHaveTheAlertRulesTheDashboardAndCompletion(@TempDir Path copy)
+            throws Exception {
         Tools.requireOrSkip("dpkg-deb");
         Process shell =
                 new ProcessBuilder(
@@ -41,6 +43,13 @@ class PackagedFilesTest {
         String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
         assertThat(shell.waitFor()).as(output).isZero();
 
+        for (String file :
+                List.of(
+                        "mlog-1.0.0/completion.sh",
+                        "debian/usr/share/bash-completion/completions/mlog",
+                        "debian/usr/share/zsh/vendor-completions/_mlog")) {
+            assertThat(copy.resolve(file)).content().startsWith("#compdef mlog");
+        }
         for (String file : List.of("infra/prometheus-alerts.yml", "infra/grafana-dashboard.json")) {
             assertThat(copy.resolve("mlog-1.0.0").resolve(file))
                     .hasSameBinaryContentAs(Checkout.root().resolve(file));

@@ -1,31 +1,27 @@
 package io.mlog.cli.completion;
 
-import io.mlog.config.Setting;
-import io.mlog.config.Settings;
-import io.mlog.config.ValueKind;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
+import io.mlog.services.text.ShellWord;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import picocli.AutoComplete;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Prints the completion script of all commands. The server's flags, which its command does not
- * declare, come from the table of settings.
- */
+/** Prints the completion script, which calls {@link Completer} for each completion. */
 @Command(
         name = "completion",
         description = {
             "Print a completion script for bash or zsh.",
-            "In zsh, run 'autoload -U bashcompinit && bashcompinit' first."
+            "It completes commands, options, and the names of topics, groups and contexts."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -34,46 +30,43 @@ import picocli.CommandLine.Spec;
             "  mlog completion > ~/.local/share/bash-completion/completions/mlog"
         })
 public final class CompletionCommand implements Callable<Integer> {
-    private static final Pattern WORDS = Pattern.compile("(?<=_args=)\\(\".*\"\\)");
-
     @Spec private CommandSpec spec = CommandSpec.create();
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "bash|zsh",
+            description = "Both shells use the same script.")
+    private String shell = "bash";
+
     @Override
-    public Integer call() {
-        CommandLine root = spec.root().commandLine();
-        CommandSpec server =
-                Objects.requireNonNull(root.getSubcommands().get("server")).getCommandSpec();
-        for (Setting<?> setting : Settings.all()) {
-            server.addOption(option(setting));
+    public Integer call() throws IOException {
+        if (!shell.matches("bash|zsh")) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "there is no completion for '%s': use bash or zsh".formatted(shell));
         }
-        spec.commandLine()
-                .getOut()
-                .println(inLowerCase(AutoComplete.bash(root.getCommandName(), root)));
-        spec.commandLine().getOut().flush();
+        PrintWriter out = spec.commandLine().getOut();
+        try (InputStream script =
+                Objects.requireNonNull(CompletionCommand.class.getResourceAsStream("mlog.sh"))) {
+            out.print(
+                    new String(script.readAllBytes(), StandardCharsets.UTF_8)
+                            .replace("_launcher=mlog", "_launcher=" + ShellWord.of(launcher())));
+        }
+        out.flush();
         return 0;
     }
 
-    /**
-     * Words of options are typed in lower case, and the script has them as the program names them.
-     */
-    private static String inLowerCase(String script) {
-        return WORDS.matcher(script)
-                .replaceAll(
-                        words -> Matcher.quoteReplacement(words.group().toLowerCase(Locale.ROOT)));
-    }
-
-    private static OptionSpec option(Setting<?> setting) {
-        return OptionSpec.builder(setting.flag())
-                .type(setting.isSwitch() ? boolean.class : String.class)
-                .paramLabel(setting.name())
-                .arity(setting.isSwitch() ? "0" : "1")
-                .completionCandidates(words(setting.kind()))
-                .build();
-    }
-
-    private static List<String> words(ValueKind<?> kind) {
-        return kind instanceof ValueKind.Choice<?>
-                ? Arrays.asList(kind.placeholder().split("\\|"))
-                : List.of();
+    /** This installation's launcher, which need not be on the PATH. */
+    private static String launcher() {
+        Path jar =
+                Path.of(
+                        URI.create(
+                                CompletionCommand.class
+                                        .getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toString()));
+        Path launcher = jar.resolveSibling("../../bin/mlog").normalize();
+        return Files.isExecutable(launcher) ? launcher.toString() : "mlog";
     }
 }

@@ -4,6 +4,7 @@ import io.mlog.broker.BrokerServer;
 import io.mlog.broker.Version;
 import io.mlog.cli.image.KafkaTranslation;
 import io.mlog.cli.terminal.AddressFile;
+import io.mlog.cli.terminal.Contexts;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.FileOwner;
 import io.mlog.cli.terminal.ProcessAge;
@@ -130,7 +131,8 @@ public final class ServerCommand implements Callable<Integer> {
                             broker.clusterId(),
                             broker.clientAddress(),
                             broker.listeners(),
-                            ProcessAge.now()));
+                            ProcessAge.now(),
+                            new Contexts(System.getenv()).hasSelection()));
             System.out.flush();
             life.live(broker);
             log.info("stopped");

@@ -26,7 +26,8 @@ final class StartScreen {
             String clusterId,
             HostPort clientAddress,
             List<BoundListener> listeners,
-            Duration timeToReady) {
+            Duration timeToReady,
+            boolean hasContext) {
 
         return """
         mlog %s   node %s   cluster %s
@@ -56,7 +57,7 @@ final class StartScreen {
                         config.storage().dataDir().toAbsolutePath(),
                         durability(config.storage().flush()),
                         timeToReady.toMillis(),
-                        commands(config.security(), reachable(clientAddress)));
+                        commands(config.security(), reachable(clientAddress), hasContext));
     }
 
     /** One line for each further port, after a line break. */
@@ -80,7 +81,7 @@ final class StartScreen {
         return lines.toString();
     }
 
-    private static String commands(SecurityConfig security, HostPort address) {
+    private static String commands(SecurityConfig security, HostPort address, boolean hasContext) {
         ConnectionRules rules = security.clientPort();
         if (rules.requiresTls() || rules.login() == Demand.REQUIRED) {
             return
@@ -94,7 +95,9 @@ Web console: %s://%s/
 """
                     .formatted(rules.tls() != Demand.OFF ? "https" : "http", address);
         }
-        String addrs = address.equals(DEFAULT_CLIENT_ADDRESS) ? "" : " -b " + address;
+        // A selected context would send the commands to another cluster.
+        String addrs =
+                address.equals(DEFAULT_CLIENT_ADDRESS) && !hasContext ? "" : " -b " + address;
         return
 """
 Try it in another terminal:

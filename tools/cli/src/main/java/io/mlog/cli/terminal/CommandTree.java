@@ -80,11 +80,20 @@ public record CommandTree(Class<?> command, List<CommandTree> below) {
     }
 
     /** Whether the command does nothing without a subcommand. */
-    boolean needsSubcommand() {
+    public boolean needsSubcommand() {
         return !Callable.class.isAssignableFrom(command);
     }
 
-    Optional<CommandTree> named(String word) {
+    /** The names of the subcommands that the help lists. */
+    public List<String> visibleNames() {
+        return below.stream()
+                .filter(tree -> !tree.command.getAnnotation(Command.class).hidden())
+                .map(CommandTree::name)
+                .toList();
+    }
+
+    /** The subcommand with this name or alias. */
+    public Optional<CommandTree> named(String word) {
         for (CommandTree tree : below) {
             if (word.equals(tree.name()) || word.equals(ALIASES.get(tree.name()))) {
                 return Optional.of(tree);

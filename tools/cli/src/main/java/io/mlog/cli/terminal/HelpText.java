@@ -173,12 +173,14 @@ public final class HelpText {
         return GENERAL.contains(option.longestName()) && option.arity().max() == 0;
     }
 
-    private static boolean isConnection(OptionSpec option) {
+    /** Whether the option is one of the shared connection options. */
+    public static boolean isConnection(OptionSpec option) {
         return option.userObject() instanceof Field field
                 && BrokerOptions.class.isAssignableFrom(field.getDeclaringClass());
     }
 
-    private static boolean isLogin(OptionSpec option) {
+    /** Whether the option is one of the shared TLS and authentication options. */
+    public static boolean isLogin(OptionSpec option) {
         return option.userObject() instanceof Field field
                 && field.getDeclaringClass() == LoginOptions.class;
     }

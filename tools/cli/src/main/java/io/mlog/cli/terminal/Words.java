@@ -67,8 +67,9 @@ public final class Words {
         return path;
     }
 
-    private static boolean takesValue(String option) {
+    /** Whether the word is an option before a command, and the next word is its value. */
+    public static boolean takesValue(String option) {
         boolean attached = option.startsWith("--") ? option.contains("=") : option.length() > 2;
-        return !attached && !SWITCHES.contains(option);
+        return option.startsWith("-") && !attached && !SWITCHES.contains(option);
     }
 }

@@ -23,6 +23,12 @@ final class StartScreenTest {
     }
 
     @Test
+    void theCommandsNameTheBrokerIfAContextIsSelected() {
+        assertThat(screen(new HostPort("127.0.0.1", 9094), true))
+                .contains("mlog produce hello -b 127.0.0.1:9094");
+    }
+
+    @Test
     void listenerOnEveryInterfaceIsShownAsReachedFromHere() {
         assertThat(screen(new HostPort("0.0.0.0", 1234))).contains("http://127.0.0.1:1234/");
         assertThat(screen(new HostPort("::", 1234))).contains("http://[::1]:1234/");
@@ -65,12 +71,17 @@ final class StartScreenTest {
     }
 
     private static String screen(HostPort address, String... flags) {
+        return screen(address, false, flags);
+    }
+
+    private static String screen(HostPort address, boolean hasContext, String... flags) {
         return StartScreen.text(
                 "0.1",
                 BrokerConfig.ofFlags(flags),
                 "cluster-a",
                 address,
                 List.of(),
-                Duration.ofMillis(321));
+                Duration.ofMillis(321),
+                hasContext);
     }
 }
