@@ -115,6 +115,23 @@ class JoiningTest {
         }
     }
 
+    @Test
+    void aNodeWithTheIdOfItsOnlyPeerExitsAndNamesTheCause() throws Exception {
+        second.stop();
+        try (BrokerProcess twin =
+                        BrokerProcess.in(folder.resolve("twin"))
+                                .flag("--node-id", "node-1")
+                                .flag("--peer", first.gossipAddress())
+                                .environment("MLOG_CLUSTER_KEY", KEY);
+                Child process = Child.start(twin.launch())) {
+            assertThat(process.awaitExit(LIMIT)).isEqualTo(1);
+            assertThat(process.output())
+                    .contains(
+                            "node id 'node-1' is already used by a running process",
+                            first.gossipAddress());
+        }
+    }
+
     private static String describe(BrokerProcess node) throws Exception {
         return JsonRpc.call(node.rpcPort(), "{\"id\":1,\"type\":\"DescribeCluster\"}");
     }

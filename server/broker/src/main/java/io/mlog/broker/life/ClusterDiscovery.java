@@ -154,11 +154,19 @@ public final class ClusterDiscovery {
         return BootstrapRule.ofExpected(config.bootstrapExpect(), self, members, peers);
     }
 
-    private String learn() throws InterruptedException {
+    private String learn() throws IOException, InterruptedException {
         String waiting = "waiting to join a cluster through the peers " + config.peers();
         readiness.become(Readiness.Phase.STARTING, waiting);
-        while (!clusterMembers.await(() -> knownCluster().isPresent(), SAY_EVERY_MS)) {
-            LOG.info("{}: no peer has responded, or none belongs to a cluster yet", waiting);
+        while (knownCluster().isEmpty()) {
+            // A peer with this node's ID is not listed as a member, so its cluster stays unknown.
+            if (!clusterMembers.rivals().isEmpty()) {
+                refuseRivals();
+            }
+            if (!clusterMembers.await(
+                    () -> knownCluster().isPresent() || !clusterMembers.rivals().isEmpty(),
+                    SAY_EVERY_MS)) {
+                LOG.info("{}: no peer has responded, or none belongs to a cluster yet", waiting);
+            }
         }
         return knownCluster().orElseThrow().clusterId();
     }
