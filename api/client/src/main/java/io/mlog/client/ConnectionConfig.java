@@ -103,6 +103,25 @@ public record ConnectionConfig(
         return new Builder();
     }
 
+    /** Returns a builder that starts with this configuration. */
+    public Builder toBuilder() {
+        Builder builder =
+                builder()
+                        .addresses(addresses)
+                        .connectTimeout(connectTimeout)
+                        .requestTimeout(requestTimeout)
+                        .patience(patience)
+                        .idleTimeout(idleTimeout)
+                        .maxConnections(maxConnections)
+                        .maxInFlight(maxInFlight)
+                        .maxFrameBytes(maxFrameBytes)
+                        .backoff(backoffFirst, backoffMax)
+                        .notices(notices);
+        tls.ifPresent(builder::tls);
+        login.ifPresent(builder::login);
+        return builder;
+    }
+
     /** Sets values that differ from the defaults. */
     public static final class Builder {
         private List<HostPort> addresses =

@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import io.mlog.protocol.ListGroups;
+import java.util.Comparator;
 
 /**
  * A group's lag, found with a fraction of the work of {@link Inspector#lag}.
@@ -15,4 +16,25 @@ public record LagEstimate(
         long records,
         long waitingMs,
         boolean irregular,
-        long committedAtMs) {}
+        long committedAtMs) {
+    /** A group with a smaller time lag has no warning about it. */
+    private static final long SUSPICIOUS_MS = 10_000;
+
+    /** Neither has a group that has not committed for this long. */
+    private static final long ABANDONED_MS = 24 * 3_600_000;
+
+    /** Returns an order that starts with the groups that are most likely to have findings. */
+    public static Comparator<LagEstimate> mostSuspiciousFirst() {
+        long nowMs = System.currentTimeMillis();
+        return Comparator.comparing((LagEstimate each) -> each.isSuspicious(nowMs))
+                .thenComparingLong(LagEstimate::waitingMs)
+                .reversed();
+    }
+
+    /** A share group can have findings without any lag. */
+    private boolean isSuspicious(long nowMs) {
+        return irregular
+                || group.groupType().equals("share")
+                || (waitingMs > SUSPICIOUS_MS && nowMs - committedAtMs < ABANDONED_MS);
+    }
+}

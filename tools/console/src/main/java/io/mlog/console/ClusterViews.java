@@ -1,7 +1,5 @@
 package io.mlog.console;
 
-import static java.util.Comparator.comparing;
-
 import io.mlog.client.LagEstimate;
 import io.mlog.client.Survey;
 import io.mlog.model.InternalTopics;
@@ -29,11 +27,7 @@ final class ClusterViews {
     /** The overview examines this many groups for findings, unless the user asks for all. */
     static final int MAX_EXAMINED = 30;
 
-    /** A group with a smaller time lag has no warning about it. */
-    private static final long SUSPICIOUS_MS = 10_000;
-
-    /** Neither has a group that has not committed for this long. */
-    private static final long ABANDONED_MS = 24 * 3_600_000;
+    
 
     private ClusterViews() {}
 
@@ -88,7 +82,7 @@ final class ClusterViews {
         List<LagEstimate> groups = estimates(visit);
         Set<String> examined =
                 groups.stream()
-                        .sorted(mostSuspiciousFirst())
+                        .sorted(LagEstimate.mostSuspiciousFirst())
                         .limit(maxExamined)
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
@@ -146,20 +140,7 @@ final class ClusterViews {
         }
     }
 
-    static Comparator<LagEstimate> mostSuspiciousFirst() {
-        long nowMs = System.currentTimeMillis();
-        return comparing((LagEstimate each) -> isSuspicious(each, nowMs))
-                .thenComparingLong(LagEstimate::waitingMs)
-                .reversed();
-    }
-
-    /** A share group can have findings without any lag. */
-    private static boolean isSuspicious(LagEstimate estimate, long nowMs) {
-        return estimate.irregular()
-                || estimate.group().groupType().equals("share")
-                || (estimate.waitingMs() > SUSPICIOUS_MS
-                        && nowMs - estimate.committedAtMs() < ABANDONED_MS);
-    }
+    
 
     /** The limit applies to each cause, so that a frequent cause cannot hide another. */
     static Rows<Finding> bounded(List<Finding> findings) {

@@ -26,7 +26,7 @@ final class GroupFindingCounts {
         List<String> chosen =
                 all.stream()
                         .filter(each -> !each.group().state().equals(GroupListing.UNLOADED))
-                        .sorted(ClusterViews.mostSuspiciousFirst())
+                        .sorted(LagEstimate.mostSuspiciousFirst())
                         .limit(MAX_EXAMINED)
                         .map(each -> each.group().group())
                         .toList();

@@ -2,15 +2,14 @@ package io.mlog.console;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
+import io.mlog.client.TopicRates;
 import io.mlog.client.why.GroupLag;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.services.Pages;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The cluster as the sender of one request may see it. */
 final class Visit {
@@ -71,7 +70,7 @@ final class Visit {
             return new Look(
                     topics,
                     before.filter(last -> nowMs - last.atMs <= MAX_RATE_MS)
-                            .map(last -> rates(last, topics, nowMs))
+                            .map(last -> TopicRates.between(last.topics, topics, nowMs - last.atMs))
                             .orElse(Map.of()),
                     nowMs);
         });
@@ -92,24 +91,5 @@ final class Visit {
         visitor.look.forget();
         visitor.overview.forget();
         visitor.lags.forget();
-    }
-
-    private static Map<String, Double> rates(
-            Look before, List<DescribeLoad.Topic> now, long nowMs) {
-        Map<String, DescribeLoad.Topic> earlier =
-                before.topics.stream()
-                        .collect(Collectors.toMap(DescribeLoad.Topic::name, topic -> topic));
-        Map<String, Double> rates = new HashMap<>();
-        for (DescribeLoad.Topic topic : now) {
-            DescribeLoad.Topic then = earlier.get(topic.name());
-            if (then != null && then.led() == topic.led()) {
-                double perSecond =
-                        1000.0
-                                * Math.max(0, topic.written() - then.written())
-                                / Math.max(1, nowMs - before.atMs);
-                rates.put(topic.name(), Math.rint(10 * perSecond) / 10);
-            }
-        }
-        return rates;
     }
 }

@@ -24,6 +24,17 @@ public final class ConnectOptions extends BrokerOptions {
         return timeout.or(() -> variable(VARIABLE).map(this::read));
     }
 
+    /**
+     * The connection of a command that reports failed requests itself, and has its own default
+     * timeout.
+     */
+    public ConnectionConfig quietConnection(Duration defaultTimeout) {
+        return connection().toBuilder()
+                .notices(_ -> {})
+                .requestTimeout(timeout().orElse(defaultTimeout))
+                .build();
+    }
+
     private Duration read(String text) {
         try {
             return new TimeSpan().convert(text);

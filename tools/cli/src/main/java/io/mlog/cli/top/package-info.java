@@ -1,0 +1,5 @@
+/** The command {@code mlog top}. */
+@NullMarked
+package io.mlog.cli.top;
+
+import org.jspecify.annotations.NullMarked;
