@@ -2,6 +2,7 @@ package io.mlog.client;
 
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.HoldingTransaction;
+import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AcceptLoss;
 import io.mlog.protocol.DescribeHistory;
@@ -163,6 +164,16 @@ public final class Inspector {
      */
     public Map<String, DescribeSecurity.Response> security() {
         return byNode(new DescribeSecurity.Request());
+    }
+
+    /**
+     * Sends a request to the broker at an address, without retries, even if the cluster considers
+     * that broker failed.
+     */
+    public <R extends RpcResponse> R query(HostPort broker, RpcRequest<R> request) {
+        long timeoutMs = caller.requestDeadline().allowedMs();
+        var attempt = caller.onLoop(() -> caller.once(broker, request, timeoutMs));
+        return caller.await(LiveNodes.checked("the broker", broker, request, attempt));
     }
 
     /** Returns the open transactions that block the {@code read_committed} consumers of a topic. */

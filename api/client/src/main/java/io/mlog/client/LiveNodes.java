@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ErrorResponse;
@@ -97,27 +98,37 @@ final class LiveNodes {
                 Math.min(
                         caller.requestDeadline().allowedMs(),
                         node.state().equals("up") ? NODE_MS : ClusterQueries.NODE_MS);
-        return caller.onLoop(() -> caller.once(node.addr(), request, timeoutMs))
-                .completeOnTimeout(
-                        ErrorResponse.of(
-                                ErrorCode.BROKER_NOT_AVAILABLE,
-                                node.id() + " did not respond in time at " + node.addr()),
-                        limitMs,
-                        TimeUnit.MILLISECONDS)
-                .handle((response, failure) -> {
-                    if (failure != null) {
-                        throw new MlogException(
-                                ErrorCode.BROKER_NOT_AVAILABLE,
-                                "%s did not respond at %s: %s"
-                                        .formatted(
-                                                node.id(),
-                                                node.addr(),
-                                                MlogException.causeOf(failure).getMessage()));
-                    }
-                    if (response instanceof ErrorResponse error) {
-                        throw new MlogException(error.code(), error.message());
-                    }
-                    return request.responseType().cast(response);
-                });
+        CompletableFuture<RpcResponse> attempt =
+                caller.onLoop(() -> caller.once(node.addr(), request, timeoutMs))
+                        .completeOnTimeout(
+                                ErrorResponse.of(
+                                        ErrorCode.BROKER_NOT_AVAILABLE,
+                                        node.id() + " did not respond in time at " + node.addr()),
+                                limitMs,
+                                TimeUnit.MILLISECONDS);
+        return checked(node.id(), node.addr(), request, attempt);
+    }
+
+    /** Turns every failure of an attempt into an {@link MlogException}. */
+    static <R extends RpcResponse> CompletableFuture<R> checked(
+            String name,
+            HostPort address,
+            RpcRequest<R> request,
+            CompletableFuture<RpcResponse> attempt) {
+        return attempt.handle((response, failure) -> {
+            if (failure != null) {
+                throw new MlogException(
+                        ErrorCode.BROKER_NOT_AVAILABLE,
+                        "%s did not respond at %s: %s"
+                                .formatted(
+                                        name,
+                                        address,
+                                        MlogException.causeOf(failure).getMessage()));
+            }
+            if (response instanceof ErrorResponse error) {
+                throw new MlogException(error.code(), error.message());
+            }
+            return request.responseType().cast(response);
+        });
     }
 }

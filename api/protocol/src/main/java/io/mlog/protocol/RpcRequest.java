@@ -51,6 +51,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 DescribeCluster.Request,
                 DescribeConfigs.Request,
                 DescribeDeliveries.Request,
+                DescribeDiagnostics.Request,
                 DescribeDisk.Request,
                 DescribeLinks.Request,
                 DescribeHistory.Request,

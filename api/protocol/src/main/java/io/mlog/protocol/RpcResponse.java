@@ -46,6 +46,7 @@ public sealed interface RpcResponse extends Message
                 DescribeCluster.Response,
                 DescribeConfigs.Response,
                 DescribeDeliveries.Response,
+                DescribeDiagnostics.Response,
                 DescribeDisk.Response,
                 DescribeLinks.Response,
                 DescribeHistory.Response,

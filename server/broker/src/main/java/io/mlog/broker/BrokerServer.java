@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.diagnostics.Diagnostics;
 import io.mlog.broker.disk.StorageLostException;
 import io.mlog.broker.findings.GroupFindingMetrics;
 import io.mlog.broker.http.HttpHandler;
@@ -22,6 +23,7 @@ import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
+import io.mlog.rpc.DiagnosticsService;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.NotReadyRpc;
 import io.mlog.services.BufferMemory;
@@ -41,6 +43,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +74,7 @@ public final class BrokerServer implements AutoCloseable {
     private final Security security;
     private final Optional<Certificates> certificates;
     private final PeerSecurity peers;
+    private final DiagnosticsService diagnostics;
     private final Listener listener;
     private final BrokerPorts ports;
     private final HttpSite site;
@@ -119,7 +123,11 @@ public final class BrokerServer implements AutoCloseable {
         }
     }
 
-    private BrokerServer(BrokerConfig config, Host host, Optional<Frontends.Factory> frontends)
+    private BrokerServer(
+            BrokerConfig config,
+            Host host,
+            Optional<Frontends.Factory> frontends,
+            Optional<Supplier<List<String>>> log)
             throws IOException {
         live = new LiveConfig(config);
         bindHost = config.network().clientAddress().host();
@@ -156,6 +164,9 @@ public final class BrokerServer implements AutoCloseable {
                         this::siteServices,
                         this.frontends.map(it -> it));
         site.announce(new RegistryRoutes());
+        Supplier<DiagnosticsService> onDemand =
+                new OnFirstUse<>(() -> new Diagnostics(config, log, metrics, workers), _ -> {});
+        diagnostics = request -> onDemand.get().describe(request);
         listener =
                 undo.begun(
                         Listener.bind(
@@ -164,7 +175,12 @@ public final class BrokerServer implements AutoCloseable {
                                 NetworkLimits.eventLoops(config.network()),
                                 NetworkLimits.of(config.network(), memory),
                                 new ListenerServices(
-                                        new NotReadyRpc(() -> readiness.state().detail(), requests),
+                                        new NotReadyRpc(
+                                                () -> readiness.state().detail(),
+                                                config.security().isOff()
+                                                        ? Optional.of(diagnostics)
+                                                        : Optional.empty(),
+                                                requests),
                                         pipeline -> HttpHandler.install(pipeline, site, requests),
                                         metrics,
                                         requests,
@@ -194,24 +210,34 @@ public final class BrokerServer implements AutoCloseable {
      * @throws IOException as the other {@code start}
      */
     public static BrokerServer start(BrokerConfig config, FileStore files) throws IOException {
-        return start(config, files, Optional.empty(), BufferMemory.MAX_BYTES);
+        return start(config, files, Optional.empty(), Optional.empty(), BufferMemory.MAX_BYTES);
     }
 
     /**
      * Starts a broker with real files, the console and the record routes.
      *
+     * @param log the recent log events of this process, for support bundles
      * @throws IOException as {@code start}
      */
     public static BrokerServer startWithFrontends(
-            BrokerConfig config, Frontends.Factory frontends, long offHeapBytes)
+            BrokerConfig config,
+            Frontends.Factory frontends,
+            Supplier<List<String>> log,
+            long offHeapBytes)
             throws IOException {
-        return start(config, new RealFileStore(), Optional.of(frontends), offHeapBytes);
+        return start(
+                config,
+                new RealFileStore(),
+                Optional.of(frontends),
+                Optional.of(log),
+                offHeapBytes);
     }
 
     private static BrokerServer start(
             BrokerConfig config,
             FileStore files,
             Optional<Frontends.Factory> frontends,
+            Optional<Supplier<List<String>>> log,
             long offHeapBytes)
             throws IOException {
         NetworkClusterServices services = NetworkClusterServices.bind(config.node());
@@ -225,7 +251,8 @@ public final class BrokerServer implements AutoCloseable {
                             BrokerServer::halt,
                             Runtime.getRuntime().maxMemory(),
                             offHeapBytes),
-                    frontends);
+                    frontends,
+                    log);
         } catch (IOException | RuntimeException e) {
             services.close();
             throw e;
@@ -252,13 +279,16 @@ public final class BrokerServer implements AutoCloseable {
      *     message says which one and what to do
      */
     public static BrokerServer start(BrokerConfig config, Host host) throws IOException {
-        return start(config, host, Optional.empty());
+        return start(config, host, Optional.empty(), Optional.empty());
     }
 
     private static BrokerServer start(
-            BrokerConfig config, Host host, Optional<Frontends.Factory> frontends)
+            BrokerConfig config,
+            Host host,
+            Optional<Frontends.Factory> frontends,
+            Optional<Supplier<List<String>>> log)
             throws IOException {
-        BrokerServer server = new BrokerServer(config, host, frontends);
+        BrokerServer server = new BrokerServer(config, host, frontends, log);
         try {
             server.serve(host);
             return server;
@@ -298,7 +328,7 @@ public final class BrokerServer implements AutoCloseable {
                                         host.fatal(),
                                         this::leave)));
         running.set(broker);
-        JsonRpc json = broker.json(requests);
+        JsonRpc json = broker.json(requests, diagnostics);
         metrics.add(json);
         listener.serve(new RequestServices(json, broker.kafka(metrics)));
         broker.routes().forEach(site::add);

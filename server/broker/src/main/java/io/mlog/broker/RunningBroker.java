@@ -9,6 +9,7 @@ import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
+import io.mlog.rpc.DiagnosticsService;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.LinkService;
 import io.mlog.rpc.RpcLimits;
@@ -38,11 +39,12 @@ record RunningBroker(
         Timer timer,
         boolean founded)
         implements AutoCloseable {
-    JsonRpc json(RequestMetrics requests) {
+    JsonRpc json(RequestMetrics requests, DiagnosticsService diagnostics) {
         RpcLimits defaults = RpcLimits.DEFAULTS;
         return new JsonRpc(
                 services,
                 links,
+                diagnostics,
                 new RpcLimits(
                         Math.min(defaults.maxFetchBytes(), network.fetchMaxBytes()),
                         (int) Math.min(Integer.MAX_VALUE, network.fetchMaxWaitMs()),

@@ -7,6 +7,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.QuotaKey;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DescribeDiagnostics;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.RequestCodec;
@@ -37,6 +38,7 @@ public final class JsonRpc implements JsonService, MetricSource {
     public JsonRpc(
             Services services,
             LinkService links,
+            DiagnosticsService diagnostics,
             RpcLimits limits,
             InstantSource clock,
             RequestMetrics requests,
@@ -65,6 +67,10 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ResourceChanges(services).addTo(handlers);
         new HistoryHandler(services.history()).addTo(handlers);
         new SecurityHandler(services.security()).addTo(handlers);
+        handlers.on(
+                DescribeDiagnostics.Request.class,
+                (request, call) ->
+                        call.continueWhenDone(diagnostics.describe(request), call::answerIfRoom));
         handlers.on(Authenticate.Request.class, JsonRpc::authenticate);
     }
 

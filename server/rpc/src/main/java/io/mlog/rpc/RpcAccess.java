@@ -46,6 +46,7 @@ import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeDeliveries;
+import io.mlog.protocol.DescribeDiagnostics;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeHistory;
@@ -212,6 +213,8 @@ final class RpcAccess {
                     DescribeSecurity.Request _ ->
                     caller.requireCluster(DESCRIBE);
             case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
+            // The log names every topic, group and user, and contains the audit lines.
+            case DescribeDiagnostics.Request _ -> caller.requireCluster(ALTER);
             case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
             case DescribeQuorum.Request _,

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,7 +40,8 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final Thread loopThread =
             CompletableFuture.supplyAsync(Thread::currentThread, loop).join();
-    private JsonService rpc = new NotReadyRpc(() -> "recovering 3 of 10 logs", requests);
+    private JsonService rpc =
+            new NotReadyRpc(() -> "recovering 3 of 10 logs", Optional.empty(), requests);
     private long lastId;
 
     private RpcFixture() {}
@@ -64,6 +66,7 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
                 new JsonRpc(
                         broker.services(),
                         Unused.service(LinkService.class),
+                        Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)),
                         requests,

@@ -24,6 +24,7 @@ import io.mlog.cli.remote.RemoteCommand;
 import io.mlog.cli.schema.SchemaCommand;
 import io.mlog.cli.security.SecurityCommand;
 import io.mlog.cli.server.ServerCommand;
+import io.mlog.cli.support.SupportBundleCommand;
 import io.mlog.cli.terminal.CommandTree;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.HelpText;
@@ -32,6 +33,7 @@ import io.mlog.cli.terminal.Version;
 import io.mlog.cli.terminal.VersionCommand;
 import io.mlog.cli.terminal.Words;
 import io.mlog.cli.terminal.WrongUsage;
+import io.mlog.cli.top.TopCommand;
 import io.mlog.cli.topic.TopicCommand;
 import io.mlog.cli.train.TrainCommand;
 import io.mlog.cli.train.TrainCommandsCommand;
@@ -92,6 +94,8 @@ public final class Mlog {
                     AclCommand.tree(),
                     QuotaCommand.tree(),
                     CommandTree.of(WhyCommand.class),
+                    CommandTree.of(TopCommand.class),
+                    CommandTree.of(SupportBundleCommand.class),
                     CommandTree.of(BenchCommand.class),
                     CommandTree.of(DumpCommand.class),
                     CommandTree.of(VerifyCommand.class),

@@ -27,8 +27,6 @@ final class ClusterViews {
     /** The overview examines this many groups for findings, unless the user asks for all. */
     static final int MAX_EXAMINED = 30;
 
-    
-
     private ClusterViews() {}
 
     record Who(
@@ -139,8 +137,6 @@ final class ClusterViews {
             return List.of();
         }
     }
-
-    
 
     /** The limit applies to each cause, so that a frequent cause cannot hide another. */
     static Rows<Finding> bounded(List<Finding> findings) {

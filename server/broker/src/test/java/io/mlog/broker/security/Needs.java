@@ -215,7 +215,7 @@ final class Needs {
                     row("ReverseLink", "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
                     row("DescribeBackup DescribeLinks", "DESCRIBE CLUSTER"),
-                    row("BackUpCluster SyncUploads", "ALTER CLUSTER"),
+                    row("BackUpCluster SyncUploads DescribeDiagnostics", "ALTER CLUSTER"),
                     row("AlterConfigs AlterQuota", "ALTER_CONFIGS CLUSTER"));
 
     private Needs() {}

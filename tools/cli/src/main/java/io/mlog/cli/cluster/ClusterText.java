@@ -7,10 +7,11 @@ import io.mlog.protocol.DescribeCluster;
 import java.util.stream.Collectors;
 
 /** The description of a cluster for people. */
-final class ClusterText {
+public final class ClusterText {
     private ClusterText() {}
 
-    static String describe(DescribeCluster.Response cluster) {
+    /** The brokers as a table, followed by their problems. */
+    public static String describe(DescribeCluster.Response cluster) {
         Table nodes =
                 new Table(
                         "NODE",

@@ -19,6 +19,11 @@ final class EventLine extends LayoutBase<ILoggingEvent> {
 
     @Override
     public String doLayout(ILoggingEvent event) {
+        return format(event, " | ");
+    }
+
+    /** Formats an event with {@code separator} before each exception and each frame. */
+    static String format(ILoggingEvent event, String separator) {
         StringBuilder line = new StringBuilder(160);
         TIME.formatTo(Instant.ofEpochMilli(event.getTimeStamp()), line);
         line.append(' ').append(event.getLevel());
@@ -29,16 +34,16 @@ final class EventLine extends LayoutBase<ILoggingEvent> {
         for (IThrowableProxy error = event.getThrowableProxy();
                 error != null;
                 error = error.getCause()) {
-            appendError(line, error);
+            appendError(line, error, separator);
         }
         return line.append('\n').toString();
     }
 
-    private static void appendError(StringBuilder line, IThrowableProxy error) {
-        line.append(" | ").append(error.getClassName()).append(": ");
+    private static void appendError(StringBuilder line, IThrowableProxy error, String separator) {
+        line.append(separator).append(error.getClassName()).append(": ");
         appendOnOneLine(line, String.valueOf(error.getMessage()));
         for (StackTraceElementProxy frame : error.getStackTraceElementProxyArray()) {
-            line.append(" | ").append(frame.getSTEAsString());
+            line.append(separator).append(frame.getSTEAsString());
         }
     }
 

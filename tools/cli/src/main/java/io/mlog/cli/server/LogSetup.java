@@ -40,6 +40,17 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 format);
     }
 
+    /** Also keeps the latest events in memory from now on. */
+    static RecentLog keepRecent() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        RecentLog recent = new RecentLog();
+        recent.setContext(context);
+        recent.addFilter(new RepeatedMessages());
+        recent.start();
+        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(recent);
+        return recent;
+    }
+
     /** Audit lines are written at every level from now on. */
     static void alwaysAudit() {
         ((LoggerContext) LoggerFactory.getILoggerFactory())

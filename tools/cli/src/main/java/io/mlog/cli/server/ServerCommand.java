@@ -94,6 +94,7 @@ public final class ServerCommand implements Callable<Integer> {
     private static int serve(KafkaTranslation.Result read, boolean verbose, Life life) {
         BrokerConfig config = read.config();
         LogSetup.apply(config.logLevel(), config.logFormat());
+        RecentLog recent = LogSetup.keepRecent();
         if (!config.security().isOff()) {
             LogSetup.alwaysAudit();
         }
@@ -118,7 +119,7 @@ public final class ServerCommand implements Callable<Integer> {
             return 1;
         }
         AddressFile.write(config).ifPresent(log::warn);
-        try (BrokerServer broker = start(read, memory);
+        try (BrokerServer broker = start(read, memory, recent);
                 ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
             if (memory.isTight()) {
                 broker.buffers().beforeLargeUse(() -> NativeHeap.trim());
@@ -152,12 +153,13 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static BrokerServer start(KafkaTranslation.Result read, ProcessMemory memory)
-            throws Exception {
+    private static BrokerServer start(
+            KafkaTranslation.Result read, ProcessMemory memory, RecentLog recent) throws Exception {
         if (read.directory().isPresent()) {
             read.directory().get().markIfNew();
         }
-        return BrokerServer.startWithFrontends(read.config(), frontends(), memory.offHeapBytes());
+        return BrokerServer.startWithFrontends(
+                read.config(), frontends(), recent::events, memory.offHeapBytes());
     }
 
     private static OptionalInt stop(BrokerServer broker, Logger log) {

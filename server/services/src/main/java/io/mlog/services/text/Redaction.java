@@ -1,0 +1,66 @@
+package io.mlog.services.text;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Removes secrets and record contents from the log lines, findings and settings in a support
+ * bundle. A new message that can quote a record or a credential needs a rule here.
+ */
+public final class Redaction {
+    /** Replaces the removed text. */
+    public static final String MARK = "(redacted)";
+
+    /** The messages of these exceptions describe files, sockets or the JVM, or are mlog's own. */
+    private static final String SAFE_EXCEPTIONS =
+            "javax?\\.(?:io|nio|net)\\.|io\\.mlog\\.(?:model|storage|broker|cluster)\\."
+                    + "|java\\.util\\.concurrent\\.(?:Completion|Execution|Timeout)"
+                    + "|java\\.lang\\.(?:OutOfMemory|NoClassDefFound|NullPointer)";
+
+    /** Everything after one of these is removed, because the end of a quoted value is unknown. */
+    private static final Pattern BEFORE_SENSITIVE =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            // Parsers quote their input in exception messages.
+                            "(?<![\\w.$])(?!"
+                                    + SAFE_EXCEPTIONS
+                                    + ")[a-z]++\\.[\\w.$]++(?<=Exception|Error): ",
+                            // Reported for acks=0, and for a dead letter that its topic rejects.
+                            "failed schema validation, ",
+                            "the schema registry skips the record at offset \\d+ of [\\w.-]+: ",
+                            "\\(first bytes ",
+                            "(?i:password|secret|token|jaas\\.config)\"?\\s?=",
+                            "(?i:authorization: (?:basic|bearer) )"));
+
+    /** People sometimes type their password into the field for the user name. */
+    private static final Pattern FAILED_LOGIN =
+            Pattern.compile("(?<=\"who\":\")[^\"]*+(?=\",\"from\":\"[^\"]*+\",\"what\":\"login\")");
+
+    private static final Pattern AFTER_URL_SCHEME = Pattern.compile("(?<=://)\\S++");
+
+    private Redaction() {}
+
+    /** Returns one log line, sentence or value without its sensitive parts. */
+    public static String apply(String text) {
+        String safe =
+                AFTER_URL_SCHEME
+                        .matcher(text)
+                        .replaceAll(
+                                url -> Matcher.quoteReplacement(withoutCredentials(url.group())));
+        safe = FAILED_LOGIN.matcher(safe).replaceAll(MARK);
+        Matcher sensitive = BEFORE_SENSITIVE.matcher(safe);
+        return sensitive.find() ? safe.substring(0, sensitive.end()) + MARK : safe;
+    }
+
+    /** A URL can have credentials before its host, and in its query. */
+    private static String withoutCredentials(String url) {
+        int at = url.lastIndexOf('@');
+        int query = url.indexOf('?');
+        if (query >= 0 && query < at) {
+            return MARK;
+        }
+        String kept = query < 0 ? url : url.substring(0, query + 1) + MARK;
+        return at < 0 ? kept : MARK + kept.substring(at);
+    }
+}

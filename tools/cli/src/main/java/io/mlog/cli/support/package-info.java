@@ -1,0 +1,5 @@
+/** The command {@code mlog support-bundle}. */
+@NullMarked
+package io.mlog.cli.support;
+
+import org.jspecify.annotations.NullMarked;
