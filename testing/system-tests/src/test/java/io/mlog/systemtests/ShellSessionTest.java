@@ -3,7 +3,6 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cli.terminal.Contexts;
-import io.mlog.fixtures.Await;
 import io.mlog.services.text.ShellWord;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
@@ -118,22 +117,19 @@ class ShellSessionTest {
         Files.writeString(
                 home.resolve("rc"),
 """
+export MLOG_JVM_OPTS="$MLOG_JVM_OPTS -Dmlog.completion.timeout.ms=60000"
 source <(mlog completion)
 mlog() { if [ "$1" = __complete ]; then command mlog "$@"; else printf '<%s>' "$@"; fi; }
 """);
-        awaitCompletion("mlog --context p\tconsume com\t", "<prod><consume><completed>");
+        assertCompletes("mlog --context p\tconsume com\t", "<prod><consume><completed>");
         for (String start : List.of("a:", "'a", "\"a")) {
-            awaitCompletion("mlog group describe -b $B " + start + "\t", "<" + group + ">");
+            assertCompletes("mlog group describe -b $B " + start + "\t", "<" + group + ">");
         }
     }
 
-    /** On a busy machine, a lookup can exceed its time limit. */
-    private void awaitCompletion(String keys, String arguments) {
-        Await.until(
-                LIMIT,
-                arguments,
-                () -> terminal("bash --rcfile rc", keys + "\nexit\n").out().contains(arguments));
-    }
+    private void assertCompletes(String keys, String arguments) throws Exception {
+assertThat(terminal("bash --rcfile rc", keys + "\nexit\n").out()).contains(arguments);
+}
 
     private static Ran mlog(String words, String... more) throws Exception {
         return Commands.run(

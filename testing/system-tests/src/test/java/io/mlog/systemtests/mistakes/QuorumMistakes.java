@@ -54,8 +54,9 @@ abstract class QuorumMistakes {
             assertThat(Commands.run(LIMIT, recover.with("--yes")).err())
                     .contains("stop the broker");
             survivor.kill9();
-            assertThat(Commands.run(LIMIT, recover).out())
-                    .contains("node-2, node-3 must be wiped", "nothing was changed");
+            var unconfirmed = Commands.run(LIMIT, recover);
+assertThat(unconfirmed.out()).contains("node-2, node-3 must be wiped");
+assertThat(unconfirmed.err()).contains("Cluster: ", "nothing was changed");
             assertThat(Commands.run(LIMIT, recover.with("--yes")).ok().out())
                     .contains("raft.before-recovery.");
             // The state after an interruption between the command's two renames.

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 
 /** Looks up names for completion. A lookup that fails or takes too long finds none. */
 final class LiveNames {
-    private static final long LIMIT_MS = 2000;
+    private static final long LIMIT_MS = Long.getLong("mlog.completion.timeout.ms", 2000);
 
     @Mixin private ConnectOptions connect = new ConnectOptions();
 
