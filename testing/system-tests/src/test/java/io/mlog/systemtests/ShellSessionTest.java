@@ -89,6 +89,17 @@ class ShellSessionTest {
     }
 
     @Test
+    void aShorterRetentionNeedsConfirmationAndALongerOneDoesNot() throws Exception {
+        mlog("topic create kept -c retention.ms=1d").ok();
+        String alter = "mlog topic alter kept -b $B -c retention.ms=";
+
+        assertThat(terminal("set -m; " + alter + "2d; " + alter + "6m; :", "n\n").out())
+                .containsSubsequence("retention.ms falls", "nothing was changed")
+                .containsOnlyOnce("[y/N]");
+        assertThat(mlog("topic describe kept -o json").ok().out()).contains("172800000");
+    }
+
+    @Test
     void aContextsCredentialsAreNotUsedForAnotherAddress() throws Exception {
         Contexts contexts = new Contexts(Map.of("XDG_CONFIG_HOME", home.toString()));
         contexts.add(
@@ -128,8 +139,8 @@ mlog() { if [ "$1" = __complete ]; then command mlog "$@"; else printf '<%s>' "$
     }
 
     private void assertCompletes(String keys, String arguments) throws Exception {
-assertThat(terminal("bash --rcfile rc", keys + "\nexit\n").out()).contains(arguments);
-}
+        assertThat(terminal("bash --rcfile rc", keys + "\nexit\n").out()).contains(arguments);
+    }
 
     private static Ran mlog(String words, String... more) throws Exception {
         return Commands.run(

@@ -55,8 +55,8 @@ abstract class QuorumMistakes {
                     .contains("stop the broker");
             survivor.kill9();
             var unconfirmed = Commands.run(LIMIT, recover);
-assertThat(unconfirmed.out()).contains("node-2, node-3 must be wiped");
-assertThat(unconfirmed.err()).contains("Cluster: ", "nothing was changed");
+            assertThat(unconfirmed.out()).contains("node-2, node-3 must be wiped");
+            assertThat(unconfirmed.err()).contains("Cluster: ", "nothing was changed");
             assertThat(Commands.run(LIMIT, recover.with("--yes")).ok().out())
                     .contains("raft.before-recovery.");
             // The state after an interruption between the command's two renames.

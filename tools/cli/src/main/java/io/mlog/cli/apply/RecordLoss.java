@@ -16,11 +16,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Explains how a change of effective configs can discard records. */
-record RecordLoss(Map<String, String> before, Map<String, String> after) {
+public record RecordLoss(Map<String, String> before, Map<String, String> after) {
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final String WAIT = "errors.deadletterqueue.wait.enable";
 
-    List<String> ofTopic() {
+    /** The reasons for a topic; empty if no record is at risk. */
+    public List<String> ofTopic() {
         List<String> reasons = new ArrayList<>();
         if (cleans(after, "delete")) {
             if (!cleans(before, "delete")) {

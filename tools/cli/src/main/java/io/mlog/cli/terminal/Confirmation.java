@@ -58,14 +58,19 @@ public final class Confirmation {
      * cluster.
      */
     public boolean askIfInteractive(BrokerOptions connect, AdminClient admin, String consequence) {
-        if (yes
-                || !Terminal.is(Terminal.Stream.IN)
-                || !Terminal.is(Terminal.Stream.ERR)
-                || (connect.context().isEmpty() && !Terminal.isForegroundJob())) {
+        if (!isInteractive(connect)) {
             return true;
         }
         say(consequence);
         return ask(connect, admin);
+    }
+
+    /** Whether {@link #askIfInteractive} asks, for a consequence that takes a request to find. */
+    public boolean isInteractive(BrokerOptions connect) {
+        return !yes
+                && Terminal.is(Terminal.Stream.IN)
+                && Terminal.is(Terminal.Stream.ERR)
+                && (connect.context().isPresent() || Terminal.isForegroundJob());
     }
 
     private static String cluster(BrokerOptions connect, AdminClient admin) {

@@ -1,11 +1,17 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.apply.RecordLoss;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.services.text.Unit;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,6 +39,7 @@ final class AlterTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(
@@ -61,6 +68,9 @@ final class AlterTopicCommand implements Callable<Integer> {
                 .forEach((config, value) ->
                         changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (confirmation.isInteractive(connect) && !acceptsLoss(admin, name, changes)) {
+                return 1;
+            }
             AlterTopic.Response altered =
                     admin.alterTopic(
                             new AlterTopic.Request(
@@ -76,5 +86,30 @@ final class AlterTopicCommand implements Callable<Integer> {
             TieringWarning.print(admin, name, configs, spec.commandLine().getErr());
         }
         return 0;
+    }
+
+    /** Asks if a new value discards records, such as a retention of 6m that was meant as months. */
+    private boolean acceptsLoss(
+            AdminClient admin, String name, Map<String, Optional<String>> changes) {
+        Map<String, String> before = new HashMap<>();
+        try {
+            admin.describeTopic(name)
+                    .configs()
+                    .forEach(config ->
+                            config.value().ifPresent(value -> before.put(config.name(), value)));
+        } catch (MlogException e) {
+            // ALTER_CONFIGS does not imply DESCRIBE. Unknown limits count as unlimited.
+            if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+                throw e;
+            }
+        }
+        Map<String, String> after = new HashMap<>(before);
+        changes.forEach((config, value) -> value.ifPresent(text -> after.put(config, text)));
+        List<String> losses = new RecordLoss(before, after).ofTopic();
+        return losses.isEmpty()
+                || confirmation.askIfInteractive(
+                        connect,
+                        admin,
+                        "In topic %s, %s.".formatted(name, String.join("; ", losses)));
     }
 }
