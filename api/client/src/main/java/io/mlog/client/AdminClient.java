@@ -24,6 +24,7 @@ import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DeleteGroup;
+import io.mlog.protocol.DeleteOffsets;
 import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBackup;
@@ -352,6 +353,21 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
+     * Deletes a group's offsets in one topic, and returns them.
+     *
+     * @throws io.mlog.model.MlogException NON_EMPTY_GROUP if a consumer is subscribed to the topic,
+     *     or if a share group has members
+     */
+    public List<PartitionOffset> deleteOffsets(String group, String topic) {
+        return caller.await(
+                        caller.coordinator(
+                                group,
+                                new DeleteOffsets.Request(group, topic),
+                                caller.requestDeadline()))
+                .before();
+    }
+
+    /**
      * Lists the open transactions in the cluster, or every transactional ID if {@code all} is true.
      */
     public TransactionList listTransactions(boolean all) {
@@ -498,8 +514,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Sets a group's committed offsets, up to {@value SetOffsets#MAX_OFFSETS} per request, and
-     * returns the previous offsets. Use {@link SeekPlan} to look up offsets by time or position.
+     * Sets a group's committed offsets or a share group's start offsets, up to {@value
+     * SetOffsets#MAX_OFFSETS} per request, and returns the previous offsets. Use {@link SeekPlan}
+     * to look up offsets by time or position.
      *
      * @throws io.mlog.model.MlogException NON_EMPTY_GROUP if the group has members
      */

@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.PartitionOffset;
 import java.util.ArrayList;
@@ -18,8 +19,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A planned reset of a group's committed offsets. The whole plan is computed before any offset is
- * changed. Immutable.
+ * A planned reset of a group's committed offsets, or of a share group's start offsets. The whole
+ * plan is computed before any offset is changed. Immutable.
  */
 public record SeekPlan(String group, List<Move> moves) {
     public SeekPlan {
@@ -39,8 +40,8 @@ public record SeekPlan(String group, List<Move> moves) {
      *
      * @param topic empty for all topics for which the group has committed offsets
      * @param partitions empty for all partitions
-     * @throws MlogException if the group is a share group or has members, there are no offsets to
-     *     set, or an offset is out of range
+     * @throws MlogException if the group has members, there are no offsets to set, or an offset is
+     *     out of range
      */
     public static SeekPlan of(
             AdminClient admin,
@@ -59,7 +60,9 @@ public record SeekPlan(String group, List<Move> moves) {
                 moves.add(
                         new Move(
                                 partition,
-                                from == null ? OptionalLong.empty() : OptionalLong.of(from),
+                                from == null || from < 0
+                                        ? OptionalLong.empty()
+                                        : OptionalLong.of(from),
                                 target(admin, partition, where)));
             }
         }
@@ -87,6 +90,12 @@ public record SeekPlan(String group, List<Move> moves) {
                                             move.to()))
                             .toList());
         } catch (MlogException e) {
+            if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND) {
+                throw new MlogException(
+                        e.code(),
+                        "the coordinator cannot reset group '%s': a share group needs a broker newer than 0.2.0, or kafka-share-groups --reset-offsets"
+                                .formatted(group));
+            }
             if (e.code() != ErrorCode.UNKNOWN_TYPE) {
                 throw e;
             }
@@ -100,12 +109,6 @@ public record SeekPlan(String group, List<Move> moves) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         try {
             GroupOverview overview = admin.describeGroup(group);
-            if (ShareProgress.appliesTo(overview.group())) {
-                throw new MlogException(
-                        ErrorCode.INVALID_REQUEST,
-                        "group '%s' is a share group, which has no committed offsets: to change its start offsets, stop its members and use kafka-share-groups --reset-offsets"
-                                .formatted(group));
-            }
             int members = overview.group().members().size();
             if (members > 0) {
                 throw new MlogException(
@@ -115,6 +118,12 @@ public record SeekPlan(String group, List<Move> moves) {
             }
             for (DescribeGroup.Offset offset : overview.group().offsets()) {
                 offsets.put(offset.partition(), offset.offset());
+            }
+            if (ShareProgress.appliesTo(overview.group())) {
+                for (DescribeShareOffsets.StartOffset each : ShareStart.offsets(admin, group)) {
+                    offsets.put(
+                            new TopicPartition(each.topic(), each.partition()), each.startOffset());
+                }
             }
         } catch (MlogException e) {
             if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND || !mayBeNew) {

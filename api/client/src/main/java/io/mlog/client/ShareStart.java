@@ -8,6 +8,10 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.PartitionOffset;
+import io.mlog.protocol.SetOffsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,38 @@ public final class ShareStart {
         }
     }
 
+    /**
+     * Like {@link #atBeginning}, and also stores the start offsets unless the group has members.
+     * The group then exists and has a backlog before its first worker starts.
+     */
+    public static void create(AdminClient client, String group, String topic) {
+        atBeginning(client, group, topic);
+        List<PartitionOffset> starts = new ArrayList<>();
+        for (DescribeTopic.Partition each : client.describeTopic(topic).partitions()) {
+            TopicPartition partition = new TopicPartition(topic, each.partition());
+            long start =
+                    client.listOffset(partition, new ListOffsets.At.Earliest()).offset().orElse(0);
+            starts.add(new PartitionOffset(topic, each.partition(), start));
+        }
+        if (offsets(client, group).stream().anyMatch(each -> each.topic().equals(topic))) {
+            return;
+        }
+        ClusterCaller caller = client.records().caller();
+        try {
+            for (List<PartitionOffset> some : Chunks.of(starts, SetOffsets.MAX_OFFSETS)) {
+                caller.await(
+                        caller.coordinator(
+                                group,
+                                new SetOffsets.Request(group, some, false, true),
+                                caller.requestDeadline()));
+            }
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.NON_EMPTY_GROUP) {
+                throw e;
+            }
+        }
+    }
+
     /** A leader that has not seen the config yet would start the group at the end. */
     private static void awaitConfig(ClusterCaller caller, String group, TopicPartition partition) {
         Deadline deadline = caller.requestDeadline();
@@ -94,27 +130,29 @@ public final class ShareStart {
     }
 
     private static Set<String> startedTopics(AdminClient client, String group) {
+        Set<String> topics = new HashSet<>();
+        offsets(client, group).stream()
+                .filter(each -> each.startOffset() >= 0)
+                .forEach(each -> topics.add(each.topic()));
+        return topics;
+    }
+
+    /** The partitions that the group has subscribed to; none if the group does not exist. */
+    static List<DescribeShareOffsets.StartOffset> offsets(AdminClient client, String group) {
         ClusterCaller caller = client.records().caller();
-        List<DescribeShareOffsets.StartOffset> offsets;
         try {
-            offsets =
-                    caller.await(
-                                    caller.coordinator(
-                                            group,
-                                            new DescribeShareOffsets.Request(group),
-                                            caller.requestDeadline()))
-                            .partitions();
+            return caller.await(
+                            caller.coordinator(
+                                    group,
+                                    new DescribeShareOffsets.Request(group),
+                                    caller.requestDeadline()))
+                    .partitions();
         } catch (MlogException e) {
             if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
                 throw e;
             }
-            offsets = List.of();
+            return List.of();
         }
-        Set<String> topics = new HashSet<>();
-        offsets.stream()
-                .filter(each -> each.startOffset() >= 0)
-                .forEach(each -> topics.add(each.topic()));
-        return topics;
     }
 
     private static boolean isEarliest(DescribeConfigs.Response configs) {

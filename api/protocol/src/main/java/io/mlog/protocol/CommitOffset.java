@@ -18,17 +18,29 @@ public final class CommitOffset {
      * @param offset the next offset to read, 0 or more
      * @param member the committing member; empty for a standalone consumer, whose commit is
      *     rejected while the group has members
+     * @param metadata text that is stored with the offset
      */
     public record Request(
             String topic,
             int partition,
             String consumerId,
             long offset,
-            Optional<Membership> member)
+            Optional<Membership> member,
+            Optional<String> metadata)
             implements RpcRequest<Response> {
         public Request {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
             Range.check("offset", offset, 0, Long.MAX_VALUE);
+        }
+
+        /** A commit without metadata. */
+        public Request(
+                String topic,
+                int partition,
+                String consumerId,
+                long offset,
+                Optional<Membership> member) {
+            this(topic, partition, consumerId, offset, member, Optional.empty());
         }
 
         /** A commit by a consumer that is not a member. */
@@ -51,6 +63,9 @@ public final class CommitOffset {
                 out.string("memberId", member.get().memberId());
                 out.number("memberEpoch", member.get().epoch());
             }
+            if (metadata.isPresent()) {
+                out.string("metadata", metadata.get());
+            }
         }
 
         @Codec
@@ -61,6 +76,7 @@ public final class CommitOffset {
             Long offset = null;
             String memberId = null;
             Integer memberEpoch = null;
+            String metadata = null;
             for (String field = in.nextField(); field != null; field = in.nextField()) {
                 switch (field) {
                     case "topic" -> topic = in.string();
@@ -69,6 +85,7 @@ public final class CommitOffset {
                     case "offset" -> offset = in.int64(0, Long.MAX_VALUE);
                     case "memberId" -> memberId = in.stringOrNull();
                     case "memberEpoch" -> memberEpoch = in.int32(0, Integer.MAX_VALUE);
+                    case "metadata" -> metadata = in.stringOrNull();
                     default -> in.skip();
                 }
             }
@@ -81,7 +98,8 @@ public final class CommitOffset {
                             ? Optional.empty()
                             : Optional.of(
                                     new Membership(
-                                            memberId, in.required("memberEpoch", memberEpoch))));
+                                            memberId, in.required("memberEpoch", memberEpoch))),
+                    Optional.ofNullable(metadata));
         }
     }
 

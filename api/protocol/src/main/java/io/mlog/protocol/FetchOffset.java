@@ -1,16 +1,30 @@
 package io.mlog.protocol;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Returns a group's committed offset in a partition. */
 public final class FetchOffset {
     private FetchOffset() {}
 
-    /** The request. */
-    public record Request(String topic, @Default int partition, String consumerId)
+    /**
+     * The request.
+     *
+     * @param withMetadata whether to return the metadata of the commit
+     */
+    public record Request(
+            String topic,
+            @Default int partition,
+            String consumerId,
+            @OmitDefault boolean withMetadata)
             implements RpcRequest<Response> {
         public Request {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
+        }
+
+        /** Requests only the offset. */
+        public Request(String topic, int partition, String consumerId) {
+            this(topic, partition, consumerId, false);
         }
 
         @Override
@@ -23,6 +37,13 @@ public final class FetchOffset {
      * The last committed offset.
      *
      * @param offset the next offset to read; empty when nothing was ever committed
+     * @param metadata present if it was requested, unless the broker runs release 0.2.0 or earlier
      */
-    public record Response(@NullIfEmpty OptionalLong offset) implements RpcResponse {}
+    public record Response(@NullIfEmpty OptionalLong offset, Optional<String> metadata)
+            implements RpcResponse {
+        /** Creates a result without metadata. */
+        public Response(OptionalLong offset) {
+            this(offset, Optional.empty());
+        }
+    }
 }

@@ -45,6 +45,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 CreateTopic.Request,
                 DecodeRecords.Request,
                 DeleteGroup.Request,
+                DeleteOffsets.Request,
                 DeleteRecords.Request,
                 DeleteTopic.Request,
                 DescribeBalance.Request,

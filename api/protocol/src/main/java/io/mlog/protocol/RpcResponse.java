@@ -40,6 +40,7 @@ public sealed interface RpcResponse extends Message
                 CreateTopic.Response,
                 DecodeRecords.Response,
                 DeleteGroup.Response,
+                DeleteOffsets.Response,
                 DeleteRecords.Response,
                 DeleteTopic.Response,
                 DescribeBalance.Response,

@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * Sets up to {@value #MAX_OFFSETS} committed offsets of a group that has no members, and returns
- * the previous offsets.
+ * the previous offsets. For a share group, it sets the start offsets and resets the delivery
+ * counts.
  */
 public final class SetOffsets {
     /** The maximum number of offsets per request. */
@@ -17,9 +18,14 @@ public final class SetOffsets {
      *
      * @param offsets must not be empty
      * @param dryRun whether to validate the request without changing any offset
+     * @param share whether a group that does not exist is created as a share group; implied if it
+     *     has a {@code share.*} config
      */
     public record Request(
-            String group, @Default List<PartitionOffset> offsets, @OmitDefault boolean dryRun)
+            String group,
+            @Default List<PartitionOffset> offsets,
+            @OmitDefault boolean dryRun,
+            @OmitDefault boolean share)
             implements RpcRequest<Response> {
         public Request {
             offsets = List.copyOf(offsets);
@@ -27,6 +33,11 @@ public final class SetOffsets {
                     !offsets.isEmpty() && offsets.size() <= MAX_OFFSETS,
                     "field 'offsets' has %s elements, but must have between 1 and %s"
                             .formatted(offsets.size(), MAX_OFFSETS));
+        }
+
+        /** Creates a request that leaves the type of a new group to its configs. */
+        public Request(String group, List<PartitionOffset> offsets, boolean dryRun) {
+            this(group, offsets, dryRun, false);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.mlog.groups;
 
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupEvent;
@@ -83,6 +84,13 @@ public interface GroupCoordination extends AutoCloseable {
 
     /** See {@link io.mlog.services.GroupService#shareOffsets}. */
     CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group);
+
+    /** Sets start offsets of a share group without members, and creates the group if necessary. */
+    CompletableFuture<Void> setShareOffsets(GroupCommit offsets);
+
+    /** Deletes a topic's committed offsets, or its start offsets if {@code share} is true. */
+    CompletableFuture<Void> deleteOffsets(
+            String group, String topic, boolean share, GroupCaller caller);
 
     /** The groups that are coordinated here. */
     CompletableFuture<List<GroupListing>> list();

@@ -1,15 +1,18 @@
 package io.mlog.rpc;
 
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CommitOffset;
+import io.mlog.protocol.DeleteOffsets;
 import io.mlog.protocol.FetchOffset;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.SetOffsets;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupMember;
@@ -23,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** ListOffsets, CommitOffset and FetchOffset. */
+/** Looks up the offsets of logs, and reads and changes the offsets of groups. */
 final class OffsetHandler {
     private final Services services;
     private final GroupAnswers groups;
@@ -41,6 +46,7 @@ final class OffsetHandler {
         requests.on(ListOffsets.Request.class, this::list)
                 .on(CommitOffset.Request.class, this::commit)
                 .on(SetOffsets.Request.class, this::set)
+                .on(DeleteOffsets.Request.class, this::delete)
                 .on(FetchOffset.Request.class, this::fetch);
     }
 
@@ -100,7 +106,8 @@ final class OffsetHandler {
                                                         new GroupMember(
                                                                 each.memberId(), each.epoch())),
                                         Map.of(partition, request.offset()),
-                                        call.groupCaller())),
+                                        call.groupCaller(),
+                                        request.metadata().orElse(""))),
                 _ -> new CommitOffset.Response(true));
     }
 
@@ -114,18 +121,64 @@ final class OffsetHandler {
                 .forEach(each ->
                         offsets.put(existing(each.topic(), each.partition()), each.offset()));
         GroupCommit commit = new GroupCommit(group, Optional.empty(), offsets, call.groupCaller());
+        groups.answerWhenDone(
+                call,
+                group,
+                services.groups()
+                        .describe(group)
+                        .thenCompose(found -> {
+                            found.ifPresent(OffsetHandler::refuseMembers);
+                            boolean share =
+                                    found.map(OffsetHandler::isShare)
+                                            .orElseGet(() ->
+                                                    request.share() || hasShareConfigs(group));
+                            return offsetsOf(group, share, offsets::containsKey)
+                                    .thenCompose(before ->
+                                            request.dryRun()
+                                                    ? CompletableFuture.completedFuture(before)
+                                                    : store(commit, share).thenApply(_ -> before));
+                        }),
+                SetOffsets.Response::new);
+    }
+
+    private CompletableFuture<Void> store(GroupCommit offsets, boolean share) {
+        return share
+                ? services.groups().setShareOffsets(offsets)
+                : services.groups().commit(offsets);
+    }
+
+    private static boolean isShare(GroupDescription group) {
+        return group.listing().type().equals("share");
+    }
+
+    /** A consumer group of this name would keep the intended workers from joining. */
+    private boolean hasShareConfigs(String group) {
+        return services.topics().metadata().configs(ConfigOwner.group(group)).keySet().stream()
+                .anyMatch(name -> name.startsWith("share."));
+    }
+
+    void delete(DeleteOffsets.Request request, Call call) {
+        String group = request.group();
+        String topic = request.topic();
+        if (services.topics().metadata().topic(topic).isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic %s does not exist".formatted(topic));
+        }
+        GroupCaller caller = call.groupCaller();
         GroupService service = services.groups();
         groups.answerWhenDone(
                 call,
                 group,
                 service.describe(group)
-                        .thenAccept(found -> found.ifPresent(OffsetHandler::refuseMembers))
-                        .thenCompose(_ -> service.committed(group))
-                        .thenCompose(before ->
-                                request.dryRun()
-                                        ? CompletableFuture.completedFuture(before)
-                                        : service.commit(commit).thenApply(_ -> before)),
-                before -> wayBack(before, offsets.keySet()));
+                        .thenCompose(found -> {
+                            boolean share = found.filter(OffsetHandler::isShare).isPresent();
+                            return offsetsOf(group, share, each -> each.topic().equals(topic))
+                                    .thenCompose(before ->
+                                            service.deleteOffsets(group, topic, share, caller)
+                                                    .thenApply(_ -> before));
+                        }),
+                DeleteOffsets.Response::new);
     }
 
     private static void refuseMembers(GroupDescription group) {
@@ -139,16 +192,31 @@ final class OffsetHandler {
         }
     }
 
-    private static SetOffsets.Response wayBack(
-            Map<TopicPartition, CommittedOffset> before, Set<TopicPartition> changed) {
+    /** The start offsets or the committed offsets, sorted by partition. */
+    private CompletableFuture<List<PartitionOffset>> offsetsOf(
+            String group, boolean share, Predicate<TopicPartition> wanted) {
+        return share
+                ? services.groups()
+                        .shareOffsets(group)
+                        .thenApply(all -> sorted(all, Long::longValue, wanted))
+                : services.groups()
+                        .committed(group)
+                        .thenApply(all -> sorted(all, CommittedOffset::offset, wanted));
+    }
+
+    private static <T> List<PartitionOffset> sorted(
+            Map<TopicPartition, T> all,
+            ToLongFunction<T> offsetOf,
+            Predicate<TopicPartition> wanted) {
         List<PartitionOffset> offsets = new ArrayList<>();
-        for (TopicPartition each : changed) {
-            GroupAnswers.offsetOf(before.get(each))
-                    .ifPresent(offset ->
-                            offsets.add(
-                                    new PartitionOffset(each.topic(), each.partition(), offset)));
-        }
-        return new SetOffsets.Response(offsets);
+        new TreeMap<>(all)
+                .forEach((each, value) -> {
+                    long offset = offsetOf.applyAsLong(value);
+                    if (offset >= 0 && wanted.test(each)) {
+                        offsets.add(new PartitionOffset(each.topic(), each.partition(), offset));
+                    }
+                });
+        return offsets;
     }
 
     void fetch(FetchOffset.Request request, Call call) {
@@ -158,8 +226,16 @@ final class OffsetHandler {
                 call,
                 group,
                 services.groups().committed(group),
-                committed ->
-                        new FetchOffset.Response(GroupAnswers.offsetOf(committed.get(partition))));
+                committed -> fetched(committed.get(partition), request.withMetadata()));
+    }
+
+    private static FetchOffset.Response fetched(
+            @Nullable CommittedOffset committed, boolean withMetadata) {
+        return new FetchOffset.Response(
+                GroupAnswers.offsetOf(committed),
+                withMetadata
+                        ? Optional.of(committed == null ? "" : committed.metadata())
+                        : Optional.empty());
     }
 
     private static ListOffsets.Response listed(OffsetFound found) {

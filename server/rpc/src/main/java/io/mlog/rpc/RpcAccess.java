@@ -39,6 +39,7 @@ import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.DeleteLink;
+import io.mlog.protocol.DeleteOffsets;
 import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBackup;
@@ -198,6 +199,10 @@ final class RpcAccess {
                 r.partitions().forEach(each -> caller.require(DESCRIBE, TOPIC, each.topic()));
             }
             case AcceptLoss.Request r -> caller.require(DELETE, GROUP, r.group());
+            case DeleteOffsets.Request r -> {
+                caller.require(DELETE, GROUP, r.group());
+                caller.require(READ, TOPIC, r.topic());
+            }
             case DeleteGroup.Request r -> caller.require(DELETE, GROUP, r.group());
             case DescribeTransaction.Request r ->
                     caller.require(DESCRIBE, TRANSACTIONAL_ID, r.transactionalId());

@@ -6,4 +6,9 @@ package io.mlog.services;
  * @param offset the next offset to read
  * @param committedAtMs when it was committed, ms since the epoch
  */
-public record CommittedOffset(long offset, long committedAtMs) {}
+public record CommittedOffset(long offset, long committedAtMs, String metadata) {
+    /** An offset without metadata. */
+    public CommittedOffset(long offset, long committedAtMs) {
+        this(offset, committedAtMs, "");
+    }
+}

@@ -15,8 +15,18 @@ public record GroupCommit(
         String group,
         Optional<GroupMember> member,
         Map<TopicPartition, Long> offsets,
-        GroupCaller caller) {
+        GroupCaller caller,
+        String metadata) {
     public GroupCommit {
         offsets = Map.copyOf(offsets);
+    }
+
+    /** A commit that stores no metadata with its offsets. */
+    public GroupCommit(
+            String group,
+            Optional<GroupMember> member,
+            Map<TopicPartition, Long> offsets,
+            GroupCaller caller) {
+        this(group, member, offsets, caller, "");
     }
 }

@@ -57,4 +57,11 @@ public interface GroupService {
      * member has fetched yet.
      */
     CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group);
+
+    /** Sets start offsets of a share group without members, and creates the group if necessary. */
+    CompletableFuture<Void> setShareOffsets(GroupCommit offsets);
+
+    /** Deletes a topic's committed offsets, or its start offsets if {@code share} is true. */
+    CompletableFuture<Void> deleteOffsets(
+            String group, String topic, boolean share, GroupCaller caller);
 }

@@ -49,9 +49,7 @@ record ReceiveOptions(
             case "end" -> false;
             default ->
                     throw Query.invalid(
-                            "from",
-                            from,
-                            "start or end; use 'kafka-share-groups --reset-offsets' to move a group");
+                            "from", from, "start or end; use 'mlog group seek' to move a group");
         };
     }
 }

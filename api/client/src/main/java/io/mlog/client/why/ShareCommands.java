@@ -40,7 +40,7 @@ final class ShareCommands {
     }
 
     static String rewind(String group, String topic) {
-        return "kafka-share-groups --bootstrap-server HOST:PORT --reset-offsets %s %s --to-earliest --execute"
+        return "mlog group seek %s %s --start"
                 .formatted(option("--group", group), option("--topic", topic));
     }
 

@@ -265,7 +265,7 @@ class ShareWhyTest {
         assertThat(why())
                 .contains(
                         "skipped the older records in jobs-0",
-                        "--reset-offsets --group workers --topic jobs --to-earliest --execute")
+                        "mlog group seek --group workers --topic jobs --start")
                 .doesNotContain("Nothing is wrong");
     }
 

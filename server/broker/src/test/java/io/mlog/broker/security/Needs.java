@@ -197,6 +197,7 @@ final class Needs {
                     row("ListGroups", "DESCRIBE GROUP").listing(),
                     row("ListGroupLags", "DESCRIBE GROUP", "DESCRIBE TOPIC").listing(),
                     row("DeleteGroup AcceptLoss", "DELETE GROUP"),
+                    row("DeleteOffsets", "DELETE GROUP", "READ TOPIC"),
                     row("DescribeConfigs", "DESCRIBE_CONFIGS GROUP").with("group", true),
                     row("AlterConfigs", "ALTER_CONFIGS GROUP").with("group", true),
                     row("AbortTransaction", TRANSACTION),

@@ -10,6 +10,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupEvent;
@@ -227,6 +228,17 @@ public final class Groups implements GroupService {
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
         return here(group, coordination -> coordination.shareOffsets(group));
+    }
+
+    @Override
+    public CompletableFuture<Void> setShareOffsets(GroupCommit offsets) {
+        return here(offsets.group(), coordination -> coordination.setShareOffsets(offsets));
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteOffsets(
+            String group, String topic, boolean share, GroupCaller caller) {
+        return here(group, coordination -> coordination.deleteOffsets(group, topic, share, caller));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupEvent;
@@ -146,6 +147,17 @@ final class FakeCoordination implements GroupCoordination {
 
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> setShareOffsets(GroupCommit offsets) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteOffsets(
+            String group, String topic, boolean share, GroupCaller caller) {
         throw new UnsupportedOperationException();
     }
 }

@@ -5,6 +5,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupMember;
 import java.util.ArrayList;
@@ -12,12 +13,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,12 +44,15 @@ final class JsonCommits {
     private final OffsetCommits commits;
     private final GroupJournal journal;
     private final GroupAdmission admission;
+    private final Deletions deletions;
 
     JsonCommits(
             GroupCoordinator coordinator,
             JournaledRequests requests,
             GroupJournal journal,
-            GroupAdmission admission) {
+            GroupAdmission admission,
+            Deletions deletions) {
+        this.deletions = deletions;
         this.admission = admission;
         this.coordinator = coordinator;
         this.commits = new OffsetCommits(requests, admission);
@@ -67,7 +76,8 @@ final class JsonCommits {
                                 .add(
                                         new OffsetCommitRequestPartition()
                                                 .setPartitionIndex(partition.partition())
-                                                .setCommittedOffset(offset)));
+                                                .setCommittedOffset(offset)
+                                                .setCommittedMetadata(commit.metadata())));
         request.topics().addAll(byTopic.values());
         CallerContext caller =
                 new CallerContext(commit.caller(), ApiKeys.OFFSET_COMMIT.id, COMMIT_VERSION);
@@ -111,6 +121,40 @@ final class JsonCommits {
                                                                         + member.epoch()));
                                     }
                                 }));
+    }
+
+    CompletableFuture<Void> delete(
+            String group, String topic, GroupCaller sender, TopicDirectory topics) {
+        OffsetDeleteRequestTopic all = new OffsetDeleteRequestTopic().setName(topic);
+        for (int partition = 0; partition < topics.partitions(topic); partition++) {
+            all.partitions().add(new OffsetDeleteRequestPartition().setPartitionIndex(partition));
+        }
+        OffsetDeleteRequestData request = new OffsetDeleteRequestData().setGroupId(group);
+        request.topics().add(all);
+        CallerContext caller = new CallerContext(sender, ApiKeys.OFFSET_DELETE.id, (short) 0);
+        return Futures.asked(() -> deletions.offsets(request, caller, topics))
+                .handle((response, failure) -> {
+                    Errors error = failure == null ? firstError(response) : Futures.error(failure);
+                    if (error == Errors.GROUP_SUBSCRIBED_TO_TOPIC) {
+                        throw new MlogException(
+                                ErrorCode.NON_EMPTY_GROUP,
+                                "group '%s' is subscribed to %s: stop the consumers of that topic first"
+                                        .formatted(group, topic));
+                    }
+                    if (error != Errors.NONE) {
+                        throw Refusals.of(error, group, "deleting the offsets of " + topic);
+                    }
+                    return null;
+                });
+    }
+
+    private static Errors firstError(OffsetDeleteResponseData response) {
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> Errors.forCode(partition.errorCode()))
+                .filter(error -> error != Errors.NONE)
+                .findFirst()
+                .orElse(Errors.forCode(response.errorCode()));
     }
 
     CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(String group) {
@@ -157,7 +201,10 @@ final class JsonCommits {
                                                 new TopicPartition(
                                                         topic.name(), partition.partitionIndex()),
                                                 new CommittedOffset(
-                                                        partition.committedOffset(), atMs));
+                                                        partition.committedOffset(),
+                                                        atMs,
+                                                        Objects.requireNonNullElse(
+                                                                partition.metadata(), "")));
                                     }
                                 }));
         return committed;

@@ -16,6 +16,7 @@ import io.mlog.groups.memory.GroupMemory;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupEvent;
@@ -116,6 +117,8 @@ public final class KafkaGroups implements GroupCoordination {
                         requests, memory, newTopics, coordinator::forgetTopics, time::hiResClockMs);
         Descriptions described = new Descriptions(service, memory);
         Deletions deletions = new Deletions(requests, memory, coordinator, states);
+        ShareOffsets startOffsets =
+                new ShareOffsets(service, storage, admission, growth, newTopics, journal);
         answers =
                 new GroupAnswers(
                         service,
@@ -124,15 +127,10 @@ public final class KafkaGroups implements GroupCoordination {
                         described,
                         deletions,
                         new StreamsHeartbeats(requests, journal, creation, time::hiResClockMs),
-                        new ShareAnswers(
-                                storage,
-                                members,
-                                described,
-                                new ShareOffsets(
-                                        service, storage, admission, growth, newTopics, journal)));
-        shares = new JsonShares(storage, members, admission, states);
+                        new ShareAnswers(storage, members, described, startOffsets));
+        shares = new JsonShares(storage, members, admission, states, startOffsets);
         markers = new TransactionalOffsets(service, admission);
-        commits = new JsonCommits(service, requests, journal, admission);
+        commits = new JsonCommits(service, requests, journal, admission, deletions);
         heartbeats = new JsonHeartbeats(requests);
         descriptions = new JsonDescriptions(service, described, deletions, memory, journal);
     }
@@ -247,6 +245,19 @@ public final class KafkaGroups implements GroupCoordination {
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
         return large.build(large.bytesOfShareOffsets(group), () -> shares.offsets(group));
+    }
+
+    @Override
+    public CompletableFuture<Void> setShareOffsets(GroupCommit offsets) {
+        return shares.setOffsets(offsets, topics);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteOffsets(
+            String group, String topic, boolean share, GroupCaller caller) {
+        return share
+                ? shares.deleteOffsets(group, topic, caller)
+                : commits.delete(group, topic, caller, topics);
     }
 
     @Override

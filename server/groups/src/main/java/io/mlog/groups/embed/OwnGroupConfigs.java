@@ -7,6 +7,7 @@ import org.apache.kafka.common.config.ConfigDef;
 /** The group configs that Kafka does not have. They need metadata version 11. */
 public final class OwnGroupConfigs {
     public static final String DEAD_LETTER_WAIT = "errors.deadletterqueue.wait.enable";
+    public static final String DEAD_LETTER_HEADERS = "errors.deadletterqueue.copy.headers.enable";
     public static final String RETRY_BACKOFF = "share.retry.backoff.ms";
     public static final String RETRY_BACKOFF_MAX = "share.retry.backoff.max.ms";
     public static final String DELIVERY_DELAY = "share.delivery.delay.ms";
@@ -16,6 +17,12 @@ public final class OwnGroupConfigs {
 
     static final ConfigDef DEFINITIONS =
             new ConfigDef()
+                    .define(
+                            DEAD_LETTER_HEADERS,
+                            ConfigDef.Type.BOOLEAN,
+                            false,
+                            ConfigDef.Importance.MEDIUM,
+                            "Whether a dead letter that includes the key and value also includes the record's headers.")
                     .define(
                             DEAD_LETTER_WAIT,
                             ConfigDef.Type.BOOLEAN,

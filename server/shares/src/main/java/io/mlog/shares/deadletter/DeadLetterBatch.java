@@ -12,6 +12,7 @@ import io.mlog.services.CommittedReader;
 import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
 
     private static final int INITIAL_BYTES = 4 << 10;
     private static final int BUILDER_MAX_BYTES = 1 << 30;
+    private static final int HEADER_LENGTHS_BYTES = 10;
 
     private final DeadLetters letters;
     private final long timestampMs;
@@ -100,7 +102,7 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
      * @param codec of the record's own batch
      */
     private void add(LogRecord record, Codec codec, Room memory) {
-        boolean fits = builder.append(timestampMs, record.key(), record.value(), headers());
+        boolean fits = builder.append(timestampMs, record.key(), record.value(), headers(record));
         // As in Kafka, an uncompressed record stays so, unless it would then stop its partition.
         boolean mayCompress = codec != Codec.NONE || letters.waits();
         if (fits || builder.count() > 0) {
@@ -117,12 +119,20 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
     /** Returns whether the compressed record fits into a batch of its own. */
     private boolean compress(LogRecord record, Codec codec, Room memory) {
         int bytes = INITIAL_BYTES + sizeOf(record.key()) + sizeOf(record.value());
+        if (letters.copyHeaders()) {
+            for (RecordHeader header : record.headers()) {
+                bytes +=
+                        HEADER_LENGTHS_BYTES
+                                + header.key().getBytes(StandardCharsets.UTF_8).length
+                                + sizeOf(header.value());
+            }
+        }
         // The input, and an output that grows by doubling.
         long workBytes = bytes + 2L * Math.min(bytes, maxBytes);
         memory.take(workBytes);
         RecordBatchBuilder single = new RecordBatchBuilder(bytes, BUILDER_MAX_BYTES);
         single.reset(codec);
-        single.append(timestampMs, record.key(), record.value(), headers());
+        single.append(timestampMs, record.key(), record.value(), headers(record));
         ByteBuffer built = single.build();
         neededBytes = built.remaining();
         if (neededBytes <= maxBytes) {
@@ -157,6 +167,17 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
         } else {
             complete = true;
         }
+    }
+
+    /** The broker's headers come last, so a record's own headers cannot override them. */
+    private List<RecordHeader> headers(LogRecord copied) {
+        if (!letters.copyHeaders()) {
+            return headers();
+        }
+        List<RecordHeader> all = new ArrayList<>(copied.headers());
+        all.addAll(headers());
+        all.add(header("header.count", copied.headers().size()));
+        return all;
     }
 
     private List<RecordHeader> headers() {

@@ -9,6 +9,7 @@ import java.util.List;
  *
  * @param topic the dead-letter topic
  * @param copy whether the dead letters have the keys and values of the records
+ * @param copyHeaders whether a copied record also keeps its headers
  * @param waits whether a write fails instead of leaving out a key and a value that are too large
  * @param ranges ascending; not empty
  */
@@ -18,6 +19,7 @@ public record DeadLetters(
         TopicId sourceId,
         String topic,
         boolean copy,
+        boolean copyHeaders,
         boolean waits,
         List<Range> ranges) {
 

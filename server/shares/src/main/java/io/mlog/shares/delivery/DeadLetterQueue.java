@@ -109,6 +109,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                         lead.key().topic(),
                         topic.get(),
                         configs.copiesRecords(),
+                        settings.copiesHeaders(),
                         settings.waitsForDeadLetters(),
                         ranges);
         context.whenDone(

@@ -93,6 +93,10 @@ public final class GroupSettings extends ShareGroupConfigProvider {
         return new DeadLetterConfigs(set);
     }
 
+    boolean copiesHeaders() {
+        return text(OwnGroupConfigs.DEAD_LETTER_HEADERS).equalsIgnoreCase("true");
+    }
+
     /** Whether records wait while the dead-letter topic cannot take them. */
     boolean waitsForDeadLetters() {
         return text(OwnGroupConfigs.DEAD_LETTER_WAIT).equalsIgnoreCase("true");

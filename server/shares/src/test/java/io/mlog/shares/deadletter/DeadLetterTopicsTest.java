@@ -224,7 +224,8 @@ class DeadLetterTopicsTest {
                                         offsets[2 * at], offsets[2 * at + 1], 3, "rejected"))
                         .toList();
         return topics.write(
-                new DeadLetters("g", SOURCE, TestBroker.idOf("jobs"), topic, copy, waits, ranges));
+                new DeadLetters(
+                        "g", SOURCE, TestBroker.idOf("jobs"), topic, copy, false, waits, ranges));
     }
 
     private List<Record> written() {

@@ -98,7 +98,7 @@ class ShareGroupDiagnosisTest {
     }
 
     @Test
-    void aNewGroupIsToldWhatItSkippedAndCanBeDeletedButNotReset() throws Exception {
+    void aNewGroupIsToldWhatItSkippedAndCanBeResetAndDeleted() throws Exception {
         admin.produce(new TopicPartition("history", 0), NewRecord.of("old"));
         try (Worker late = new Worker("late", "late", "history")) {
             Await.until(
@@ -129,9 +129,13 @@ class ShareGroupDiagnosisTest {
         admin.createTopic("dlq.late");
         awaitWhy("late", "does not have the config errors.deadletterqueue.group.enable=true");
 
-        Ran seek = mlog("group", "seek", "late", "--topic", "history", "--start");
-        assertThat(seek.exit()).isEqualTo(1);
-        assertThat(seek.err()).contains("kafka-share-groups --reset-offsets");
+        assertThat(mlog("group", "seek", "late", "--start").ok().out())
+                .containsPattern("history +0 +1 +0");
+        try (Worker again = new Worker("late", "again", "history")) {
+            assertThat(again.receive().value()).isEqualTo("old");
+            assertThat(mlog("group", "seek", "late", "--end").err()).contains("has 1 member");
+        }
+        awaitWhy("late", "the group has no members");
         admin.deleteGroup("late");
         assertThat(exists("late")).isFalse();
     }

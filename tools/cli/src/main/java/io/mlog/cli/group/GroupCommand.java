@@ -20,6 +20,7 @@ public final class GroupCommand {
                 CommandTree.of(GroupLagCommand.class),
                 CommandTree.of(SeekGroupCommand.class),
                 CommandTree.of(AcceptLossCommand.class),
+                CommandTree.of(DeleteOffsetsCommand.class),
                 CommandTree.of(DeleteGroupCommand.class));
     }
 }

@@ -30,11 +30,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "seek",
         description = {
-            "Reset the committed offsets of a consumer group.",
+            "Reset the offsets of a consumer group or a share group.",
             "The group must have no active members. The command prints the old and the"
                     + " new offset of each partition. It changes the offsets immediately unless"
                     + " --dry-run is given.",
-            "For a share group, use kafka-share-groups --reset-offsets instead."
+            "A share group receives every record from the new offset on, even if it has finished the record before."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
