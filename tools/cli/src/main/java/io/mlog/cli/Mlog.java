@@ -15,6 +15,7 @@ import io.mlog.cli.files.DumpCommand;
 import io.mlog.cli.files.VerifyCommand;
 import io.mlog.cli.group.GroupCommand;
 import io.mlog.cli.link.LinkCommand;
+import io.mlog.cli.queue.QueueCommand;
 import io.mlog.cli.records.ConsumeCommand;
 import io.mlog.cli.records.ConsumerCommand;
 import io.mlog.cli.records.ProduceCommand;
@@ -80,6 +81,7 @@ public final class Mlog {
                     CommandTree.of(TrainCommand.class),
                     CommandTree.of(TrainCommandsCommand.class),
                     GroupCommand.tree(),
+                    QueueCommand.tree(),
                     TransactionCommand.tree(),
                     SchemaCommand.tree(),
                     ContextCommand.tree(),

@@ -86,6 +86,18 @@ public final class Console implements Pages, AutoCloseable {
                     route("groups", Kind.READ, GroupViews::list),
                     route("group", Kind.READ, GroupViews::one),
                     route("plan", Kind.READ, GroupViews::plan),
+                    route("replay-ranges", Kind.READ, ReplayViews::start),
+                    route("replay-effects", Kind.READ, ReplayViews::sideEffects),
+                    route(
+                            "replay-preview",
+                            Kind.QUESTION,
+                            ReplayViews::preview,
+                            onTopic(Permission.READ_TOPIC)),
+                    route(
+                            "replay",
+                            Kind.COMMAND,
+                            ReplayViews::send,
+                            onTopic(Permission.READ_TOPIC)),
                     route("registry", Kind.READ, (visit, _) -> SchemaViews.status(visit)),
                     route("schemas", Kind.READ, SchemaViews::list),
                     route("subject", Kind.READ, SchemaViews::subject),

@@ -86,6 +86,8 @@ final class ConsoleMemory {
         private boolean hasTurn;
         private boolean changing;
         private boolean ended;
+        private int maxResponseBytes = Integer.MAX_VALUE;
+        private String tooLarge = "";
         private long heldBytes;
         private long sharedBytes;
         private long exclusiveBytes;
@@ -125,8 +127,17 @@ final class ConsoleMemory {
             heldBytes += bytes;
         }
 
+        /** Bounds a change that reads records, whose memory would otherwise only be counted. */
+        synchronized void limitResponses(int maxBytes, String message) {
+            maxResponseBytes = maxBytes;
+            tooLarge = message;
+        }
+
         /** Counts a response that is about to be read. */
         synchronized void receive(int responseBytes) {
+            if (responseBytes > maxResponseBytes) {
+                throw new MlogException(ErrorCode.MESSAGE_TOO_LARGE, tooLarge);
+            }
             reserve(heldBytes + (long) (DECODING_FACTOR * responseBytes));
             heldBytes += (long) (DECODED_FACTOR * responseBytes);
         }

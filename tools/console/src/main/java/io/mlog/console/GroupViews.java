@@ -9,6 +9,7 @@ import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
+import io.mlog.client.why.ShareProgress;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
@@ -189,8 +190,11 @@ final class GroupViews {
                 Summary.of(lag),
                 group.state(),
                 visit.inspect().groupFindings(lag),
-                places.stream()
-                        .map(place -> place.partition().topic())
+                lag.share()
+                        .map(share ->
+                                share.partitions().stream().map(ShareProgress.Partition::partition))
+                        .orElseGet(() -> places.stream().map(GroupOverview.Place::partition))
+                        .map(TopicPartition::topic)
                         .distinct()
                         .sorted()
                         .toList(),

@@ -70,6 +70,7 @@ final class GroupFindings {
         Map<Cause, List<GroupOverview.Place>> byCause = new EnumMap<>(Cause.class);
         for (GroupOverview.Place place : places) {
             cause(place)
+                    .filter(cause -> cause != Cause.NO_READER || !tracksReplays())
                     .ifPresent(cause ->
                             byCause.computeIfAbsent(cause, unused -> new ArrayList<>()).add(place));
         }
@@ -77,6 +78,11 @@ final class GroupFindings {
                 .map(each -> finding(each.getKey(), each.getValue()))
                 .sorted(Comparator.comparing(finding -> finding.level().equals(Finding.NOTE)))
                 .toList();
+    }
+
+    /** Such a group has no consumer, and stays behind until the next replay. */
+    private boolean tracksReplays() {
+        return lag.group().group().endsWith(ShareProgress.REPLAY_GROUP_SUFFIX);
     }
 
     private Optional<Cause> cause(GroupOverview.Place place) {

@@ -160,7 +160,7 @@ class ShareGroupDiagnosisTest {
                     .see("1 in flight · 2 redeliveries")
                     .see("delivery 3 of 10 is held by <b>printer</b> at 127.0.0.1")
                     .see("the group has no dead-letter topic")
-                    .miss("Reset offsets…")
+                    .see("Reset offsets…")
                     .miss("Committed offset")
                     .play("noMarkupRan")
                     .accessible()

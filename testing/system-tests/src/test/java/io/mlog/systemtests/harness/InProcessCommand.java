@@ -23,6 +23,7 @@ record InProcessCommand(List<String> words) {
             Set.of(
                     "topic",
                     "group",
+                    "queue",
                     "transaction",
                     "schema",
                     "cluster",

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.client.AdminClient;
+import io.mlog.client.Login;
+import io.mlog.client.Replay;
 import io.mlog.console.clients.ClientPool;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.FakeCaller;
@@ -17,6 +19,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.RecordFilter;
 import io.mlog.rest.RestApi;
 import io.mlog.services.Frontends;
 import io.mlog.services.Http;
@@ -239,6 +242,40 @@ final class QueuePermissionsTest {
 
         Await.eventually(
                 "the explanation", () -> why("schemas").contains("stores the schema registry"));
+    }
+
+    @Test
+    void aReplayUsesTheOperatorsPermissionsAndADeniedOneLosesNothing() throws Exception {
+        createDeadLetterTopic("redo-dead");
+        setAsAdmin("redo", TOPIC, "redo-dead");
+        produceAndReject(superUser, "redo", "redo");
+        superUser.get(records("redo-dead", "from=start&wait=60s")).expect(200);
+        Web operator =
+                user(
+                        "operator",
+                        "DESCRIBE GROUP redo",
+                        "DESCRIBE_CONFIGS GROUP redo",
+                        "READ GROUP redo.dlq-replay",
+                        "READ TOPIC redo-dead",
+                        "READ TOPIC redo",
+                        "WRITE TOPIC unrelated");
+        try (AdminClient client =
+                AdminClient.connect(
+                        files.connection(SecureFiles.ADMIN)
+                                .login(Login.scram("operator", PASSWORD))
+                                .build())) {
+            Replay replay = new Replay(client, "redo", Optional.empty(), RecordFilter.ALL);
+            assertThat(replay.sideEffects("redo")).hasSize(1);
+
+            assertThatThrownBy(() -> replay.step(Replay.Action.SEND, replay.ranges()))
+                    .hasMessageContaining("WRITE");
+            admin.alterAcls(acls("operator", "WRITE TOPIC redo"), List.of());
+
+            assertThat(replay.step(Replay.Action.SEND, replay.ranges()).topics())
+                    .containsEntry("redo", 1L);
+        }
+        assertThat(operator.get(records("redo", "from=start")).values())
+                .containsExactly("redo", "redo");
     }
 
     private static void assertDenied(ThrowingCallable request, String acl) {

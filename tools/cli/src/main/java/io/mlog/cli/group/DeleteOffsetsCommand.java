@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -27,6 +28,7 @@ final class DeleteOffsetsCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private GroupOption group = new GroupOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topic",
@@ -39,6 +41,12 @@ final class DeleteOffsetsCommand implements Callable<Integer> {
     public Integer call() {
         String name = group.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (!confirmation.askIfInteractive(
+                    connect,
+                    admin,
+                    "This deletes the offsets of group %s in %s.".formatted(name, topic))) {
+                return 1;
+            }
             List<PartitionOffset> deleted = admin.deleteOffsets(name, topic);
             Table table = new Table("TOPIC", "PARTITION", "DELETED OFFSET");
             deleted.forEach(each -> table.row(topic, each.partition(), each.offset()));

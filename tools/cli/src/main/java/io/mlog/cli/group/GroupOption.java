@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The group of a command, as an argument or with {@code --group}. */
-final class GroupOption {
+public final class GroupOption {
     @Parameters(
             arity = "0..1",
             paramLabel = "GROUP",
@@ -26,7 +26,7 @@ final class GroupOption {
     private CommandSpec command = CommandSpec.create();
 
     /** The name of the group. */
-    String name() {
+    public String name() {
         return Names.required(command, "group", argument, option);
     }
 }

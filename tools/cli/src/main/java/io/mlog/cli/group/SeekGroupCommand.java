@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.PointInTime;
@@ -8,6 +9,7 @@ import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
 import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
+import io.mlog.model.Plural;
 import io.mlog.services.text.JsonText;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -32,8 +34,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Reset the offsets of a consumer group or a share group.",
             "The group must have no active members. The command prints the old and the"
-                    + " new offset of each partition. It changes the offsets immediately unless"
-                    + " --dry-run is given.",
+                    + " new offset of each partition. In a terminal, it asks for confirmation.",
             "A share group receives every record from the new offset on, even if it has finished the record before."
         },
         mixinStandardHelpOptions = true,
@@ -48,6 +49,7 @@ final class SeekGroupCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private GroupOption group = new GroupOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topic",
@@ -129,6 +131,13 @@ final class SeekGroupCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             SeekPlan plan = SeekPlan.of(admin, name, topic, Set.copyOf(partitions), where.chosen());
             if (!dryRun) {
+                if (!confirmation.askIfInteractive(
+                        connect,
+                        admin,
+                        "This resets the offsets of group %s in %s."
+                                .formatted(name, Plural.of(plan.moves().size(), "partition")))) {
+                    return 1;
+                }
                 plan.carryOut(admin);
             }
             print(plan);

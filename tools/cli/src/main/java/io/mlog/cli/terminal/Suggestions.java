@@ -39,6 +39,8 @@ final class Suggestions {
                     entry("mlog topic edit", "mlog topic alter"),
                     entry("mlog topic add-partitions", "mlog topic alter"),
                     entry("mlog group reset-offsets", "mlog group seek"),
+                    entry("mlog queue list", "mlog group list"),
+                    entry("mlog queue describe", "mlog group describe"),
                     entry("mlog consumer list", "mlog group list"),
                     entry("mlog consumer ls", "mlog group list"),
                     entry("mlog registry", "mlog schema"),

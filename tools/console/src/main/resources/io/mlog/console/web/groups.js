@@ -95,7 +95,7 @@ export function Group({ group }) {
   const answer = useAnswer('group', { group, skip, sort });
   return html`
     <${Title} text=${group}>
-      ${answer.data && !answer.data.share && html`<${Action} label="Reset offsets…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
+      ${answer.data && html`<${Action} label="Reset offsets…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
       ${answer.data && html`<${Action} label="Delete group…" dialog=${DeleteGroup} summary=${answer.data.summary} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, state, findings, places, members, events, share }) => html`

@@ -3,6 +3,7 @@ import { html, useState } from './ui.js';
 import { parameters, recordUrl, schemaUrl, url } from './address.js';
 import { useAnswer } from './api.js';
 import { Copy } from './copy.js';
+import { DeadLetterUses } from './dead-letters.js';
 import { Action } from './dialog.js';
 import { bytes, hex, hexDump, indented, isJson, number, time } from './format.js';
 import { highlighted, JsonTree } from './json-tree.js';
@@ -87,6 +88,7 @@ function Uses({ topic, record }) {
     <div class="buttons">
       ${whole && html`<${Action} label="Edit and resend…" dialog=${WriteRecord} topic=${topic} record=${editable} />`}
       ${offset > 0 && html`<${Action} label="Delete earlier records…" dialog=${DeleteRecords} topic=${topic} partition=${partition} offset=${offset} />`}
+      <${DeadLetterUses} topic=${topic} record=${record} />
       <a href=${recordUrl(topic, record, view())}>Permalink</a>
       ${value && html`
         <a href=${url('/api/value', { topic, partition, offset })}

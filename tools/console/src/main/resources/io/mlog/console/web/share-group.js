@@ -1,6 +1,7 @@
 // What the pages show of a share group: its totals, its partitions and its unfinished records.
 import { html } from './ui.js';
 import { recordUrl, topicUrl } from './address.js';
+import { ReplayAction } from './dead-letters.js';
 import { duration, number, plural } from './format.js';
 import { Behind, Shell } from './parts.js';
 import { mlog } from './shell.js';
@@ -81,12 +82,12 @@ function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: nam
     <h2>Dead letters</h2>
     <p>Records that are rejected or reach the delivery limit ${fate(state, name)}.</p>
     <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
+    ${name && state !== 'MISSING' && html`<div class="buttons"><${ReplayAction} group=${group} /></div>`}
     ${remedy && html`<p>${state === 'NONE' ? 'To keep them' : 'To make the topic usable'}, run:</p><${Shell}>${remedy}<//>`}`;
 }
 
 export const Deliveries = ({ group, totals, partitions, unfinished }) => html`
   <${Section} label="Partitions" paged columns=${PARTITION_COLUMNS} rows=${partitions.rows} id=${row => nameOf(row.progress.partition)} />
   <${Paging} of=${partitions} />
-  <p class="quiet">To change the start offsets, stop the members and use <code>kafka-share-groups --reset-offsets</code>.</p>
   <${Section} label="Unfinished records" columns=${RECORD_COLUMNS} rows=${unfinished} />
   <${DeadLetters} group=${group} totals=${totals} />`;

@@ -1,0 +1,80 @@
+package io.mlog.client;
+
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.RecordHeader;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record of a dead-letter topic, with the origin that its headers state. Any producer of that
+ * topic can write these headers.
+ *
+ * @param headers the original record's headers; empty if the broker did not copy them
+ */
+record DeadLetter(
+        FetchedRecord record,
+        String group,
+        TopicPartition origin,
+        long originOffset,
+        Optional<List<RecordHeader>> headers) {
+    private static final String PREFIX = "__dlq.errors.";
+    private static final Pattern TOPIC = Pattern.compile("[\\w.-]{1,249}");
+
+    /** Empty for a record without valid dead-letter headers. */
+    static Optional<DeadLetter> of(FetchedRecord record) {
+        Map<String, String> last = new HashMap<>();
+        for (RecordHeader header : record.headers()) {
+            if (header.key().startsWith(PREFIX) && header.value() != null) {
+                last.put(header.key().substring(PREFIX.length()), header.value().utf8());
+            }
+        }
+        String group = last.get("group");
+        String topic = last.getOrDefault("topic", "");
+        long partition = number(last.get("partition"), Integer.MAX_VALUE);
+        long offset = number(last.get("offset"), Long.MAX_VALUE);
+        if (group == null || !TOPIC.matcher(topic).matches() || partition < 0 || offset < 0) {
+            return Optional.empty();
+        }
+        int copied = (int) number(last.get("header.count"), record.headers().size());
+        return Optional.of(
+                new DeadLetter(
+                        record,
+                        group,
+                        new TopicPartition(topic, (int) partition),
+                        offset,
+                        copied < 0
+                                ? Optional.empty()
+                                : Optional.of(record.headers().subList(0, copied))));
+    }
+
+    /** Whether the key and the value were certainly copied. */
+    boolean hasContent() {
+        return headers.isPresent() || record.key() != null || record.value() != null;
+    }
+
+    /**
+     * Whether the record at the origin is the one that failed, and not one of a recreated topic.
+     */
+    boolean isOf(FetchedRecord candidate) {
+        return hasContent()
+                ? Objects.equals(record.key(), candidate.key())
+                        && Objects.equals(record.value(), candidate.value())
+                : candidate.timestampMs() <= record.timestampMs();
+    }
+
+    /** Negative unless the text is a number from 0 to {@code max}. */
+    private static long number(@Nullable String text, long max) {
+        try {
+            long value = text == null ? -1 : Long.parseLong(text);
+            return value <= max ? Math.max(-1, value) : -1;
+        } catch (NumberFormatException invalid) {
+            return -1;
+        }
+    }
+}

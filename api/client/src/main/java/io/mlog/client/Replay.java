@@ -1,0 +1,173 @@
+package io.mlog.client;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeShareOffsets;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.RecordFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Sends a share group's dead letters back to their topics. One thread. The methods block, and throw
+ * {@link MlogException}.
+ *
+ * <p>A dead letter is <em>pending</em> until it is replayed or skipped. Progress is committed after
+ * the records are stored, so a failure loses nothing and repeats at most 100 records.
+ *
+ * <pre>{@code
+ * Replay replay = new Replay(admin, "workers", Optional.empty(), RecordFilter.ALL);
+ * List<Replay.Range> rest = replay.ranges();
+ * while (!rest.isEmpty()) {
+ *     rest = replay.step(Replay.Action.SEND, rest).rest();
+ * }
+ * }</pre>
+ */
+public final class Replay {
+    private final AdminClient admin;
+    private final String group;
+    private final String deadLetterTopic;
+    private final Predicate<DeadLetter> selected;
+    private final ReplaySender sender;
+
+    /** What a step does with the selected dead letters. */
+    public enum Action {
+        /** Reports what {@link #SEND} would do, and changes nothing. */
+        PREVIEW,
+        /** Produces their records again. */
+        SEND,
+        /** Marks them as handled, and produces nothing. */
+        SKIP
+    }
+
+    /** Offsets of the dead-letter topic; {@code to} is exclusive. */
+    public record Range(int partition, long from, long to) {}
+
+    /** A record in a partition of the dead-letter topic. */
+    public record Letter(int partition, FetchedRecord record) {}
+
+    /** Dead letters that stay pending for one reason, with the location of the first. */
+    public record Problem(String reason, long count, int partition, long offset) {
+        /** Adds the count of later dead letters. */
+        public Problem plus(Problem later) {
+            return new Problem(reason, count + later.count, partition, offset);
+        }
+    }
+
+    /**
+     * The result of a step.
+     *
+     * @param topics the number of previewed, sent or skipped dead letters, by original topic
+     * @param withoutHeaders how many of these have no known headers, because the headers were not
+     *     copied and the original is deleted
+     * @param sample the first 20 dead letters of a preview
+     * @param rest the ranges for the next step; empty at the end
+     */
+    public record Step(
+            Map<String, Long> topics,
+            long withoutHeaders,
+            List<Problem> problems,
+            List<Letter> sample,
+            List<Range> rest) {}
+
+    /**
+     * Looks up the group's dead-letter topic.
+     *
+     * @param topic selects the dead letters from this topic. Without it, records go only to topics
+     *     that the group reads, because headers can be forged.
+     * @param filter selects dead letters by their own contents and timestamps
+     */
+    public Replay(AdminClient admin, String group, Optional<String> topic, RecordFilter filter) {
+        this.admin = admin;
+        this.group = group;
+        deadLetterTopic =
+                admin.describeGroupConfigs(group).configs().stream()
+                        .filter(config -> config.name().equals("errors.deadletterqueue.topic.name"))
+                        .flatMap(config -> config.value().stream())
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new MlogException(
+                                        ErrorCode.INVALID_CONFIG,
+                                        "group '%s' has no dead-letter topic: 'mlog group list' shows the share groups and their dead-letter topics"
+                                                .formatted(group)));
+        Predicate<FetchedRecord> matcher = filter.matcher();
+        selected =
+                letter ->
+                        topic.map(letter.origin().topic()::equals).orElse(true)
+                                && matcher.test(letter.record());
+        sender =
+                new ReplaySender(
+                        admin,
+                        topic.map(Set::of)
+                                .orElseGet(() ->
+                                        ShareStart.offsets(admin, group).stream()
+                                                .map(DescribeShareOffsets.StartOffset::topic)
+                                                .collect(Collectors.toSet())));
+    }
+
+    /** The topic from which the dead letters are read. */
+    public String deadLetterTopic() {
+        return deadLetterTopic;
+    }
+
+    /** The present offsets of each partition. A record that fails again is written after them. */
+    public List<Range> ranges() {
+        List<Range> ranges = new ArrayList<>();
+        for (DescribeTopic.Partition each : admin.describeTopic(deadLetterTopic).partitions()) {
+            TopicPartition partition = new TopicPartition(deadLetterTopic, each.partition());
+            ranges.add(
+                    new Range(
+                            each.partition(),
+                            0,
+                            admin.listOffset(partition, new ListOffsets.At.Latest())
+                                    .offset()
+                                    .orElse(0)));
+        }
+        return ranges;
+    }
+
+    /** Handles the pending, selected dead letters in the ranges for about two seconds. */
+    public Step step(Action action, List<Range> ranges) {
+        try (ReplayGroup progress = new ReplayGroup(admin.records().caller(), group)) {
+            if (action != Action.PREVIEW) {
+                progress.lock();
+            }
+            return new ReplayStep(admin, group, selected, sender, progress, action)
+                    .run(deadLetterTopic, ranges);
+        }
+    }
+
+    /** Describes what else a replay to a topic affects, in sentences to show before the replay. */
+    public List<String> sideEffects(String topic) {
+        List<String> others =
+                admin.inspect().estimateLags(Optional.of(topic), false).stream()
+                        .map(each -> each.group().group())
+                        .filter(name -> !name.equals(group))
+                        .toList();
+        List<String> effects = new ArrayList<>();
+        effects.add(
+                others.isEmpty()
+                        ? "No other group that you can see has offsets in %s.".formatted(topic)
+                        : "Other groups that read %s will also receive the records again: %s."
+                                .formatted(topic, String.join(", ", others)));
+        if (admin.describeTopic(topic).configs().stream()
+                .anyMatch(config ->
+                        config.name().equals("cleanup.policy")
+                                && config.value().orElse("").contains("compact"))) {
+            effects.add(
+                    "Warning: %s is compacted, so a replayed record replaces newer records with the same key."
+                            .formatted(topic));
+        }
+        return effects;
+    }
+}

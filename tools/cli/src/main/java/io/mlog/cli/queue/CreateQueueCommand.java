@@ -1,0 +1,341 @@
+package io.mlog.cli.queue;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.cli.terminal.TimeSpan;
+import io.mlog.cli.topic.TopicOption;
+import io.mlog.client.AdminClient;
+import io.mlog.client.ShareStart;
+import io.mlog.client.why.ShareProgress;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicName;
+import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.CreateTopic;
+import io.mlog.services.text.Unit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Sets up a topic, a share group and a dead-letter topic. Every step can be repeated. */
+@Command(
+        name = "create",
+        description = {
+            "Set up a work queue: a topic, a share group and a dead-letter topic.",
+            "The group starts at the first record, retries with backoff, and keeps failed records with"
+                    + " their keys, values and headers. Running the command again adds what is missing, and"
+                    + " changes an existing group config only if its option is given."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog queue create jobs",
+            "  mlog queue create mails --group senders --backoff 10s --max-deliveries 20"
+        })
+final class CreateQueueCommand implements Callable<Integer> {
+    private static final String RESET = "share.auto.offset.reset";
+    private static final String BACKOFF = "share.retry.backoff.ms";
+    private static final String MAX_BACKOFF = "share.retry.backoff.max.ms";
+    private static final String LIMIT = "share.delivery.count.limit";
+    private static final String ENABLE = "errors.deadletterqueue.group.enable";
+    private static final String MAX_BYTES = "max.message.bytes";
+    private static final long DEFAULT_BACKOFF_MS = 1000;
+    private static final long DEFAULT_MAX_BACKOFF_MS = 300_000;
+
+    /** Room for the headers that a dead letter adds to its record. */
+    private static final int HEADER_BYTES = 4096;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+    @Mixin private TopicOption topicOption = new TopicOption();
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "Share group of the workers (default: the name of the topic).")
+    private Optional<String> groupOption = Optional.empty();
+
+    @Option(
+            names = "--dead-letter-topic",
+            paramLabel = "NAME",
+            description = "Topic for failed records (default: dlq.TOPIC).")
+    private Optional<String> deadLetterTopic = Optional.empty();
+
+    @Option(
+            names = "--backoff",
+            paramLabel = "DURATION",
+            converter = TimeSpan.OrZero.class,
+            description = "Wait before the first retry. It doubles with each retry (default: 1s).")
+    private Optional<Duration> backoff = Optional.empty();
+
+    @Option(
+            names = "--max-backoff",
+            paramLabel = "DURATION",
+            converter = TimeSpan.class,
+            description = "Longest wait before a retry (default: 5m).")
+    private Optional<Duration> maxBackoff = Optional.empty();
+
+    @Option(
+            names = "--max-deliveries",
+            paramLabel = "N",
+            description =
+                    "Failed deliveries after which a record becomes a dead letter (default: 10).")
+    private Optional<Integer> maxDeliveries = Optional.empty();
+
+    @Option(
+            names = "--delay",
+            paramLabel = "DURATION",
+            converter = TimeSpan.OrZero.class,
+            description = "Wait before the first delivery of each record (default: 0).")
+    private Optional<Duration> delay = Optional.empty();
+
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description =
+                    "Number of partitions of a new topic (default: as in 'mlog topic create').")
+    private Optional<Integer> partitions = Optional.empty();
+
+    @Option(
+            names = {"-r", "--replication-factor"},
+            paramLabel = "N",
+            description = "Replication factor of new topics (default: as in 'mlog topic create').")
+    private Optional<Integer> replicas = Optional.empty();
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "NAME=VALUE",
+            description = "Config of a new topic, such as retention.ms=7d. Can be repeated.")
+    private Map<String, String> topicConfigs = new LinkedHashMap<>();
+
+    private final List<String> report = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        String topic = topicOption.name();
+        TopicName.check(topic);
+        String group = groupOption.orElse(topic);
+        Map<String, String> plainConfigs = new HashMap<>(Unit.plain(topicConfigs));
+        // The delay counts from a record's timestamp, which a producer would otherwise choose.
+        delay.ifPresent(_ -> plainConfigs.putIfAbsent("message.timestamp.type", "LogAppendTime"));
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            checkType(admin, group);
+            Map<String, String> present = new HashMap<>();
+            admin.describeGroupConfigs(group).configs().stream()
+                    .filter(config -> config.source().equals("group"))
+                    .forEach(config ->
+                            config.value()
+                                    .filter(value -> !value.isBlank())
+                                    .ifPresent(value -> present.put(config.name(), value.strip())));
+            String letters = deadLetterTopic(admin, topic, present);
+            Map<String, String> configs = groupConfigs(present, letters);
+
+            // Workers may be running: the group needs its dead-letter topic before its configs, and
+            // its configs before its topic.
+            create(admin, letters, Optional.of(1), Map.of(ENABLE, "true"));
+            configure(admin, group, present, configs);
+            if (!create(admin, topic, partitions, plainConfigs)
+                    && (partitions.isPresent()
+                            || replicas.isPresent()
+                            || !topicConfigs.isEmpty())) {
+                warn(
+                        "the existing topic %s keeps its partitions, replicas and configs"
+                                .formatted(topic));
+            }
+            adaptDeadLetterTopic(admin, topic, letters);
+            if ("earliest".equalsIgnoreCase(configs.get(RESET))) {
+                ShareStart.create(admin, group, topic);
+            } else {
+                warn(
+                        "the group keeps its own %s, so it can skip records that are sent before its first worker starts"
+                                .formatted(RESET));
+            }
+            report.add(
+                    "share group %s is ready, with these configs:".formatted(Printable.of(group)));
+            configs.forEach((name, value) -> report.add("  " + name + "=" + value));
+            output.tell(
+                    String.join("\n", report),
+                    "topic",
+                    topic,
+                    "group",
+                    group,
+                    "deadLetterTopic",
+                    letters,
+                    "configs",
+                    configs);
+        }
+        return 0;
+    }
+
+    private static void checkType(AdminClient admin, String group) {
+        try {
+            if (!ShareProgress.appliesTo(admin.describeGroup(group).group())) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "group '%s' exists and is not a share group: choose another name with --group"
+                                .formatted(group));
+            }
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+
+    private String deadLetterTopic(AdminClient admin, String topic, Map<String, String> present) {
+        Optional<String> prefix = prefix(admin);
+        String before = present.get(DeadLetterConfigs.TOPIC);
+        String name =
+                deadLetterTopic.orElse(before != null ? before : prefix.orElse("dlq.") + topic);
+        if (name.equals(topic) || !name.startsWith(prefix.orElse(""))) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "the dead-letter topic '%s' must %s: choose another name with --dead-letter-topic"
+                            .formatted(
+                                    name,
+                                    name.equals(topic)
+                                            ? "differ from the queue's topic"
+                                            : "begin with '" + prefix.orElse("") + "'"));
+        }
+        if (before != null && !before.equals(name)) {
+            warn("'mlog queue replay' will no longer read the dead letters in " + before);
+        }
+        return name;
+    }
+
+    /** Empty if the brokers require no prefix, or if the user may not read their settings. */
+    private static Optional<String> prefix(AdminClient admin) {
+        try {
+            return admin.describeSettings().configs().stream()
+                    .filter(setting -> setting.name().equals("dead-letter-topic-prefix"))
+                    .flatMap(setting -> setting.value().stream())
+                    .filter(value -> !value.isEmpty())
+                    .findFirst();
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Map<String, String> groupConfigs(Map<String, String> present, String letters) {
+        Map<String, String> configs = new TreeMap<>(present);
+        configs.put(DeadLetterConfigs.TOPIC, letters);
+        backoff.ifPresent(wait -> configs.put(BACKOFF, Long.toString(wait.toMillis())));
+        maxBackoff.ifPresent(wait -> configs.put(MAX_BACKOFF, Long.toString(wait.toMillis())));
+        delay.ifPresent(
+                wait -> configs.put("share.delivery.delay.ms", Long.toString(wait.toMillis())));
+        maxDeliveries.ifPresent(count -> configs.put(LIMIT, count.toString()));
+
+        // The default of one backoff config must not contradict the value of the other.
+        long maxMs =
+                Optional.ofNullable(configs.get(MAX_BACKOFF))
+                        .map(Long::parseLong)
+                        .orElse(DEFAULT_MAX_BACKOFF_MS);
+        long firstMs =
+                Long.parseLong(
+                        configs.computeIfAbsent(
+                                BACKOFF, _ -> Long.toString(Math.min(DEFAULT_BACKOFF_MS, maxMs))));
+        configs.putIfAbsent(MAX_BACKOFF, Long.toString(Math.max(firstMs, maxMs)));
+        configs.putIfAbsent(LIMIT, "10");
+        configs.putIfAbsent(RESET, "earliest");
+        configs.putIfAbsent(DeadLetterConfigs.COPY, "true");
+        configs.putIfAbsent("errors.deadletterqueue.copy.headers.enable", "true");
+        configs.putIfAbsent("errors.deadletterqueue.wait.enable", "true");
+        return configs;
+    }
+
+    private static void configure(
+            AdminClient admin,
+            String group,
+            Map<String, String> present,
+            Map<String, String> wanted) {
+        Map<String, Optional<String>> changes = new HashMap<>();
+        wanted.forEach((name, value) -> {
+            if (!value.equals(present.get(name))) {
+                changes.put(name, Optional.of(value));
+            }
+        });
+        if (!changes.isEmpty()) {
+            admin.alterConfigs(
+                    new AlterConfigs.Request(Optional.empty(), Optional.of(group), changes));
+        }
+    }
+
+    /** Returns false if the topic exists. */
+    private boolean create(
+            AdminClient admin, String name, Optional<Integer> count, Map<String, String> configs) {
+        try {
+            admin.createTopic(
+                    new CreateTopic.Request(name, number(replicas), number(count), configs));
+            report.add("created topic " + name);
+            return true;
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                throw e;
+            }
+            report.add("topic " + name + " already exists");
+            return false;
+        }
+    }
+
+    /** A record whose dead letter does not fit would stall its partition. */
+    private void adaptDeadLetterTopic(AdminClient admin, String topic, String letters) {
+        long neededBytes =
+                Math.min(
+                        Integer.MAX_VALUE,
+                        Long.parseLong(checkedConfigs(admin, topic).getOrDefault(MAX_BYTES, "0"))
+                                + HEADER_BYTES);
+        Map<String, String> present = checkedConfigs(admin, letters);
+        Map<String, Optional<String>> changes = new HashMap<>();
+        if (present.containsKey(MAX_BYTES)
+                && Long.parseLong(present.get(MAX_BYTES)) < neededBytes) {
+            changes.put(MAX_BYTES, Optional.of(Long.toString(neededBytes)));
+        }
+        if (!Boolean.parseBoolean(present.get(ENABLE))) {
+            changes.put(ENABLE, Optional.of("true"));
+        }
+        if (!changes.isEmpty()) {
+            admin.alterTopic(letters, changes);
+        }
+    }
+
+    /** Returns a topic's configs, and warns if the topic is compacted. */
+    private Map<String, String> checkedConfigs(AdminClient admin, String topic) {
+        Map<String, String> configs = new HashMap<>();
+        admin.describeTopic(topic)
+                .configs()
+                .forEach(config ->
+                        config.value()
+                                .ifPresent(value -> configs.put(config.name(), value.strip())));
+        if (configs.getOrDefault("cleanup.policy", "").contains("compact")) {
+            warn(topic + " is compacted, so it can delete unfinished jobs that share a key");
+        }
+        return configs;
+    }
+
+    private void warn(String text) {
+        spec.commandLine().getErr().println("warning: " + Printable.of(text));
+        spec.commandLine().getErr().flush();
+    }
+
+    private static OptionalInt number(Optional<Integer> value) {
+        return value.map(OptionalInt::of).orElseGet(OptionalInt::empty);
+    }
+}

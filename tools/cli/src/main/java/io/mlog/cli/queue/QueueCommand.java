@@ -1,0 +1,21 @@
+package io.mlog.cli.queue;
+
+import io.mlog.cli.terminal.CommandTree;
+import picocli.CommandLine.Command;
+
+/** The commands for work queues. */
+@Command(
+        name = "queue",
+        description = "Set up work queues and replay their dead letters.",
+        mixinStandardHelpOptions = true)
+public final class QueueCommand {
+    private QueueCommand() {}
+
+    /** This command and its subcommands. */
+    public static CommandTree tree() {
+        return CommandTree.of(
+                QueueCommand.class,
+                CommandTree.of(CreateQueueCommand.class),
+                CommandTree.of(ReplayCommand.class));
+    }
+}

@@ -1,0 +1,37 @@
+package io.mlog.cli.queue;
+
+import io.mlog.client.Replay;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The sum of the steps of a replay. One thread. */
+final class ReplayTotals {
+    private static final int MAX_PROBLEMS = 10;
+
+    final Map<String, Long> topics = new TreeMap<>();
+    final Map<String, Replay.Problem> problems = new LinkedHashMap<>();
+    final List<Replay.Letter> sample = new ArrayList<>();
+    long withoutHeaders;
+    long failed;
+
+    void add(Replay.Step step) {
+        step.topics().forEach((topic, count) -> topics.merge(topic, count, Long::sum));
+        withoutHeaders += step.withoutHeaders();
+        for (Replay.Problem problem : step.problems()) {
+            failed += problem.count();
+            if (problems.size() < MAX_PROBLEMS || problems.containsKey(problem.reason())) {
+                problems.merge(problem.reason(), problem, Replay.Problem::plus);
+            }
+        }
+        if (sample.isEmpty()) {
+            sample.addAll(step.sample());
+        }
+    }
+
+    long count() {
+        return topics.values().stream().mapToLong(Long::longValue).sum();
+    }
+}
