@@ -27,6 +27,7 @@ final class BenchReport {
     /**
      * The last second of the run.
      *
+     * @param p50Ms 0 if nothing was acknowledged, like the other latencies
      * @param unread acknowledged records that no consumer has received yet
      */
     record Progress(
@@ -65,13 +66,15 @@ final class BenchReport {
         print(
                 err,
                 format(
-                        "%4d s  %-7s %,9d records/s  p50 %7.2f ms  p99 %7.2f ms  max %7.2f ms  %,d unread%s",
+                        "%4d s  %-7s %,9d records/s  %-46s  %,d unread%s",
                         now.second(),
                         now.phase(),
                         now.recordsPerSecond(),
-                        now.p50Ms(),
-                        now.p99Ms(),
-                        now.maxMs(),
+                        now.recordsPerSecond() == 0
+                                ? "no acknowledgements"
+                                : format(
+                                        "p50 %7.2f ms  p99 %7.2f ms  max %7.2f ms",
+                                        now.p50Ms(), now.p99Ms(), now.maxMs()),
                         now.unread(),
                         now.failed() == 0 ? "" : format("  %,d failed", now.failed())));
     }
@@ -95,6 +98,10 @@ final class BenchReport {
     }
 
     private static void addRow(Table table, String name, Latencies.Summary latency) {
+        if (latency.records() == 0) {
+            table.row(name, "-", "-", "-", "-", "-");
+            return;
+        }
         table.row(
                 name,
                 format("%.2f", latency.p50Ms()),

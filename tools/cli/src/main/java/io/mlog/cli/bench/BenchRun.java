@@ -28,7 +28,6 @@ final class BenchRun implements AutoCloseable {
 
     private long startNanos;
     private long second;
-    private long acknowledgedAtLastSecond;
 
     /**
      * Does nothing yet.
@@ -132,13 +131,12 @@ final class BenchRun implements AutoCloseable {
                         "progress",
                         phase,
                         ++second,
-                        acknowledged - acknowledgedAtLastSecond,
+                        latency.records(),
                         latency.p50Ms(),
                         latency.p99Ms(),
                         latency.maxMs(),
                         members.isEmpty() ? 0 : Math.max(0, acknowledged - tally.read.sum()),
                         tally.failed.sum()));
-        acknowledgedAtLastSecond = acknowledged;
     }
 
     private void pause(long nanos) throws ExecutionException, InterruptedException {
