@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -95,8 +96,12 @@ final class ClusterCaller implements AutoCloseable {
 
     /** Passes a notice to the configured listener; an exception of the listener is ignored. */
     void notice(String sentence) {
+        notice(config.notices(), sentence);
+    }
+
+    static void notice(Consumer<String> listener, String sentence) {
         SafeCallbacks.run(
-                () -> config.notices().accept(sentence),
+                () -> listener.accept(sentence),
                 failure ->
                         LOG.warn(
                                 "the notice listener threw an exception on: {}",

@@ -238,9 +238,9 @@ public record ConnectionConfig(
 
         /**
          * Sets the listener for warnings, which are discarded by default. The listener is called on
-         * the client's I/O thread, and must not block, when a request has been failing for a second
-         * and is still being retried. It is also called by {@link #build} if a password or token
-         * file has extra lines.
+         * the client's I/O thread, and must not block, when a request has been failing for five
+         * seconds and is still being retried. It is also called by {@link #build} if a password or
+         * token file has extra lines.
          */
         public Builder notices(Consumer<String> notices) {
             this.notices = notices;

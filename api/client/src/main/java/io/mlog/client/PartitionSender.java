@@ -42,6 +42,7 @@ final class PartitionSender {
     private Optional<InitProducer.Response> lastId = Optional.empty();
     private Optional<ScheduledFuture<?>> timer = Optional.empty();
     private boolean waitingForId;
+    private OptionalLong failingSinceNanos = OptionalLong.empty();
     private boolean troubled;
 
     PartitionSender(
@@ -298,9 +299,10 @@ final class PartitionSender {
         queue.acknowledged(batch);
         buffered.release(batch.reservedBytes());
         batch.acknowledge(partition, baseOffset);
+        failingSinceNanos = OptionalLong.empty();
         if (troubled && !queue.isRecovering()) {
             troubled = false;
-            notice(partition + " is accepting records again");
+            ClusterCaller.notice(config.notices(), partition + " is accepting records again");
         }
         wake();
     }
@@ -311,27 +313,24 @@ final class PartitionSender {
         } else if (!(step instanceof PartitionSendQueue.Step.Idle)) {
             throw new IllegalStateException("unexpected step for a completed batch: " + step);
         }
-        if (queue.isRecovering() && !troubled) {
+        if (!queue.isRecovering()) {
+            failingSinceNanos = OptionalLong.empty();
+        } else if (failingSinceNanos.isEmpty()) {
+            failingSinceNanos = OptionalLong.of(now());
+        } else if (!troubled
+                && now() - failingSinceNanos.getAsLong()
+                        >= TimeUnit.MILLISECONDS.toNanos(RetryingCall.NOTICE_MS)) {
             troubled = true;
             queue.lastProblem()
                     .ifPresent(last ->
-                            notice(
+                            ClusterCaller.notice(
+                                    config.notices(),
                                     "cannot write to "
                                             + partition
                                             + ", retrying: "
                                             + last.reason()));
         }
         wake();
-    }
-
-    private void notice(String sentence) {
-        SafeCallbacks.run(
-                () -> config.notices().accept(sentence),
-                failure ->
-                        LOG.warn(
-                                "the notice listener threw an exception on: {}",
-                                sentence,
-                                failure));
     }
 
     private void carryOut(PartitionSendQueue.Step.Fail fail) {

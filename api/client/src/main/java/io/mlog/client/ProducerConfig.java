@@ -26,8 +26,8 @@ import java.util.function.Consumer;
  *     retries
  * @param compression the codec with which the broker stores the batches: gzip, snappy, lz4, zstd or
  *     none; empty means none
- * @param notices receives a message when a partition becomes unwritable and when it recovers;
- *     called on the client's I/O thread and must not block
+ * @param notices receives a message when a topic is created, when a partition has been unwritable
+ *     for five seconds, and when it recovers; called on the client's I/O thread and must not block
  */
 public record ProducerConfig(
         ConnectionConfig connection,
@@ -162,8 +162,9 @@ public record ProducerConfig(
         }
 
         /**
-         * Receives a message when a partition becomes unwritable and when it recovers. Called on
-         * the client's I/O thread. By default the messages are discarded.
+         * Receives a message when the producer has created a topic, when a partition has been
+         * unwritable for five seconds, and when that partition recovers. Called on the client's I/O
+         * thread. By default the messages are discarded.
          */
         public Builder notices(Consumer<String> notices) {
             this.notices = notices;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class RetryingCall<R extends RpcResponse> {
     private static final int MAX_REDIRECTS = 3;
 
-    /** A request that fails for longer causes a notice: no change of leaders takes that long. */
-    private static final long NOTICE_MS = 1000;
+    /** Retries cause no notice for this long, which covers a leader change or a quick restart. */
+    static final long NOTICE_MS = 5000;
 
     /** An attempt with less time than this proves nothing when it gets no answer. */
     static final long LITTLE_MS = 1000;

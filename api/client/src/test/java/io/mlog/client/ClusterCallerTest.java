@@ -217,7 +217,7 @@ class ClusterCallerTest {
         try (ClusterCaller caller =
                 caller(clock, config -> config.notices(failing -> clock.pass(TIMEOUT)))) {
             CompletableFuture<ListTopics.Response> call = startList(caller);
-            clock.pass(SECOND);
+            clock.pass(Duration.ofMillis(RetryingCall.NOTICE_MS));
             assertThatThrownBy(() -> caller.await(call))
                     .hasMessageContaining("cannot connect to " + broker.address())
                     .hasMessageContaining("refused");
@@ -433,15 +433,17 @@ class ClusterCallerTest {
     @Test
     void aReplyThatIsNoFrameEndsTheConnectionOnly() throws Exception {
         try (ServerSocket server = new ServerSocket(0)) {
-            Thread.ofVirtual()
-                    .start(() -> {
-                        try (Socket socket = server.accept()) {
-                            socket.getOutputStream().write(new byte[] {0x7F, -1, -1, -1, '{'});
-                            socket.getInputStream().readAllBytes();
-                        } catch (IOException e) {
-                            throw new IllegalStateException(e);
-                        }
-                    });
+            new Thread(
+                            () -> {
+                                try (Socket socket = server.accept()) {
+                                    socket.getOutputStream()
+                                            .write(new byte[] {0x7F, -1, -1, -1, '{'});
+                                    socket.getInputStream().readAllBytes();
+                                } catch (IOException e) {
+                                    throw new IllegalStateException(e);
+                                }
+                            })
+                    .start();
             HostPort strange = new HostPort("127.0.0.1", server.getLocalPort());
             try (ClusterCaller caller =
                     caller(config -> config.addresses(List.of(strange, broker.address())))) {
@@ -464,11 +466,12 @@ class ClusterCallerTest {
     }
 
     @Test
-    void whatFailsForASecondAndIsTriedOnIsToldOnce() {
+    void retriesAreReportedOnceAndOnlyAfterFiveSeconds() {
         broker.script(request -> FakeBroker.answer(ErrorCode.NOT_READY, "starting"));
         ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
         try (ClusterCaller caller = caller(clock, config -> config.notices(told::add))) {
             CompletableFuture<ListTopics.Response> call = startList(caller);
+            clock.pass(SECOND.multipliedBy(4));
             awaitThreeMoreRequests();
             assertThat(told).isEmpty();
             clock.pass(SECOND);
@@ -478,7 +481,7 @@ class ClusterCallerTest {
             assertThatThrownBy(() -> caller.await(call)).hasMessageContaining("did not succeed");
         }
         assertThat(told)
-                .containsExactly("ListTopics failed, retrying for another 29000 ms: starting");
+                .containsExactly("ListTopics failed, retrying for another 25000 ms: starting");
     }
 
     private void awaitThreeMoreRequests() {

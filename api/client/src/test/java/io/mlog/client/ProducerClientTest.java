@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -75,7 +76,7 @@ class ProducerClientTest {
         try (ProducerClient producer = producer(config -> config)) {
             List<Acknowledged> places = producer.send("t", records).join();
             assertThat(places).hasSize(1_000);
-            assertThat(places.getLast()).isEqualTo(new Acknowledged(T0, 999));
+            assertThat(places.get(places.size() - 1)).isEqualTo(new Acknowledged(T0, 999));
         }
         assertThat(logs.values(T0)).isEqualTo(numbers(1_000));
     }
@@ -190,14 +191,36 @@ class ProducerClientTest {
     }
 
     @Test
+    void aRetryThatSucceedsSoonCausesNoNotice() {
+        ConcurrentLinkedQueue<String> notices = new ConcurrentLinkedQueue<>();
+        AtomicInteger attempts = new AtomicInteger();
+        broker.script(request ->
+                request instanceof ProduceBatch.Request && attempts.incrementAndGet() < 3
+                        ? FakeBroker.answer(ErrorCode.NOT_ENOUGH_REPLICAS, "too few")
+                        : new Verdict.Serve());
+        try (ProducerClient producer = producer(config -> config.notices(notices::add))) {
+            producer.send("t", NewRecord.of("0")).join();
+        }
+        assertThat(attempts).hasValue(3);
+        assertThat(notices).isEmpty();
+    }
+
+    @Test
     void aBrokerThatComesBackIsFoundAgainAndNoticesTellOfIt() throws IOException {
         ConcurrentLinkedQueue<String> notices = new ConcurrentLinkedQueue<>();
         int port = broker.address().port();
-        try (ProducerClient producer = producer(config -> config.notices(notices::add))) {
+        ManualClock skipped = new ManualClock();
+        try (ProducerClient producer =
+                producer(
+                        () -> System.nanoTime() + skipped.getAsLong(),
+                        config -> config.notices(notices::add))) {
             producer.send("t", NewRecord.of("0")).join();
             broker.close();
             CompletableFuture<Acknowledged> late = producer.send("t", NewRecord.of("1"));
-            eventually(() -> !notices.isEmpty());
+            eventually(() -> {
+                skipped.pass(Duration.ofMillis(500));
+                return !notices.isEmpty();
+            });
             assertThat(late).isNotDone();
             broker = new FakeBroker(logs, port);
 
@@ -220,7 +243,7 @@ class ProducerClientTest {
             CompletableFuture<Acknowledged> eleventh =
                     CompletableFuture.supplyAsync(
                                     () -> producer.send("t", NewRecord.of("10")),
-                                    Thread::startVirtualThread)
+                                    task -> new Thread(task).start())
                             .thenCompose(sent -> sent);
             eventually(() -> holder.size() > 0);
             assertThatThrownBy(() -> eleventh.get(50, TimeUnit.MILLISECONDS))
@@ -445,7 +468,7 @@ class ProducerClientTest {
     }
 
     private ProducerClient producer(
-            ManualClock clock, UnaryOperator<ProducerConfig.Builder> changes) {
+            LongSupplier clock, UnaryOperator<ProducerConfig.Builder> changes) {
         ProducerConfig config = config(changes);
         return new ProducerClient(
                 config,

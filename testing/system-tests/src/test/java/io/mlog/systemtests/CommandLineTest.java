@@ -13,6 +13,8 @@ import io.mlog.systemtests.harness.Ran;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands in a shell: in pipes, interrupted, and without a broker. */
 class CommandLineTest {
@@ -216,34 +217,41 @@ class CommandLineTest {
         return Commands.run(LIMIT, mlog(command.split(" ")));
     }
 
-    @ParameterizedTest
-    @Timeout(60)
-    @ValueSource(
-            strings = {
-                "consumer connect --topic t --id me",
-                "consumer connect --topic t --group us",
-                "producer connect --topic t",
-                "topic list",
-                "group list",
-                "why topic t"
-            })
-    void withoutABrokerACommandSaysSoAndEndsBeforeItsTimeoutWhenInterrupted(String command)
-            throws Exception {
+    /** The commands run at the same time, because each is silent for its first seconds. */
+    @Test
+    @Timeout(120)
+    void withoutABrokerACommandSaysSoAndEndsBeforeItsTimeoutWhenInterrupted() throws Exception {
         int nobody = Ports.free(1).getFirst();
-        Launch launch =
-                Launch.bin("mlog", command.split(" "))
-                        .env("MLOG_ADDRS", "'127.0.0.1:" + nobody + "'")
-                        .env("MLOG_TIMEOUT", "3600");
-        try (Child child = Child.start(launch)) {
-            child.stdin().write("a line\n".getBytes(StandardCharsets.UTF_8));
-            child.stdin().flush();
-            child.err()
-                    .awaitLine(
-                            LIMIT,
-                            "the trouble",
-                            line -> line.contains("cannot connect to 127.0.0.1:" + nobody));
-            child.signal("INT");
-            child.awaitExit(LIMIT);
+        List<Child> children = new ArrayList<>();
+        try {
+            for (String command :
+                    List.of(
+                            "consumer connect --topic t --id me",
+                            "consumer connect --topic t --group us",
+                            "producer connect --topic t",
+                            "topic list",
+                            "group list",
+                            "why topic t")) {
+                Child child =
+                        Child.start(
+                                Launch.bin("mlog", command.split(" "))
+                                        .env("MLOG_ADDRS", "'127.0.0.1:" + nobody + "'")
+                                        .env("MLOG_TIMEOUT", "3600"));
+                children.add(child);
+                child.stdin().write("a line\n".getBytes(StandardCharsets.UTF_8));
+                child.stdin().flush();
+            }
+            for (Child child : children) {
+                child.err()
+                        .awaitLine(
+                                LIMIT,
+                                "the trouble",
+                                line -> line.contains("cannot connect to 127.0.0.1:" + nobody));
+                child.signal("INT");
+                child.awaitExit(LIMIT);
+            }
+        } finally {
+            children.forEach(Child::close);
         }
     }
 

@@ -12,13 +12,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Says how to start a broker when none of a command's addresses accepts a connection. It checks for
- * itself, because the client reports a failing request only after more than a second. The command
+ * Says how to start a broker when none of a command's addresses accepts a connection. The command
  * keeps retrying regardless.
  */
 final class NoBrokerHint implements Runnable {
     /** Most commands have ended by then, and open no extra connection. */
     private static final long DELAY_MS = 250;
+
+    /** Until the second check. A broker that is just starting causes no hint. */
+    private static final long QUIET_MS = 2750;
 
     private static final int CONNECT_TIMEOUT_MS = 500;
 
@@ -40,12 +42,10 @@ final class NoBrokerHint implements Runnable {
     public void run() {
         try {
             Thread.sleep(DELAY_MS);
-            List<Thread> attempts = new ArrayList<>();
-            for (HostPort address : addresses) {
-                attempts.add(daemon(() -> connect(address)));
-            }
-            for (Thread attempt : attempts) {
-                attempt.join();
+            connectToAll();
+            if (!reached.get()) {
+                Thread.sleep(QUIET_MS);
+                connectToAll();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -58,6 +58,16 @@ final class NoBrokerHint implements Runnable {
                                     addresses.stream()
                                             .map(HostPort::toString)
                                             .collect(Collectors.joining(","))));
+        }
+    }
+
+    private void connectToAll() throws InterruptedException {
+        List<Thread> attempts = new ArrayList<>();
+        for (HostPort address : addresses) {
+            attempts.add(daemon(() -> connect(address)));
+        }
+        for (Thread attempt : attempts) {
+            attempt.join();
         }
     }
 
