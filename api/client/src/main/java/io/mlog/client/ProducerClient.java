@@ -2,6 +2,7 @@ package io.mlog.client;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicName;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
@@ -201,17 +202,35 @@ public final class ProducerClient implements AutoCloseable {
 
     private TopicPartitioner learn(String topic) {
         TopicName.check(topic);
-        DescribeTopic.Response description =
-                caller.await(
-                        caller.topic(
-                                topic,
-                                true,
-                                Deadline.in(config.maxBlock().toMillis(), caller.clock())));
+        DescribeTopic.Response description = describeOrCreate(topic);
         TopicPartitioner partitioner =
                 topics.computeIfAbsent(
                         topic, name -> new TopicPartitioner(name, this::newSender, firstSticky));
         partitioner.partitions(description.partitions().size(), caller.clock().getAsLong());
         return partitioner;
+    }
+
+    private DescribeTopic.Response describeOrCreate(String topic) {
+        Deadline deadline = Deadline.in(config.maxBlock().toMillis(), caller.clock());
+        try {
+            return caller.await(caller.topic(topic, false, deadline));
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+                throw e;
+            }
+        }
+        DescribeTopic.Response created = caller.await(caller.topic(topic, true, deadline));
+        String notice =
+                "created topic %s: %s, %s each"
+                        .formatted(
+                                topic,
+                                Plural.of(created.partitions().size(), "partition"),
+                                Plural.of(created.replicas(), "replica"));
+        return caller.await(
+                caller.onLoop(() -> {
+                    ClusterCaller.notice(config.notices(), notice);
+                    return CompletableFuture.completedFuture(created);
+                }));
     }
 
     private void refresh(TopicPartitioner known) {

@@ -1,6 +1,5 @@
 package io.mlog.cli.records;
 
-import io.mlog.cli.schema.NumberOrLatestWord;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.OutputOption;
@@ -11,8 +10,6 @@ import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ProducerClient;
 import io.mlog.client.ProducerConfig;
-import io.mlog.console.registry.NumberOrLatest;
-import io.mlog.console.registry.ValueEncoder;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
@@ -25,6 +22,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -73,22 +71,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             description = "Compression codec: gzip, snappy, lz4, zstd or none (default).")
     private Optional<Codec> compression = Optional.empty();
 
-    @Option(
-            names = "--schema",
-            paramLabel = "latest|ID",
-            converter = NumberOrLatestWord.class,
-            description =
-                    "Read each value as JSON, and encode it with the latest schema of the subject"
-                            + " TOPIC-value, or with the schema that has this ID. Keys and"
-                            + " tombstones are not encoded. Blank lines are skipped.")
-    private Optional<NumberOrLatest> schema = Optional.empty();
-
-    @Option(
-            names = "--message",
-            paramLabel = "NAME",
-            description =
-                    "With --schema, the Protobuf message to encode (default: the first in the schema).")
-    private Optional<String> message = Optional.empty();
+    @Mixin private RecordSchemaOptions schemas = new RecordSchemaOptions();
 
     private final String name;
 
@@ -113,14 +96,13 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         String topicName = topic.name();
-        Optional<String> fault = records.fault().or(encoding::fault);
+        Optional<String> fault =
+                records.fault().or(encoding::fault).or(() -> schemas.fault(records));
         if (fault.isPresent()) {
             throw new ParameterException(spec.commandLine(), fault.get());
         }
-        if (message.isPresent() && schema.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--message names a Protobuf message, and requires --schema; records are read from standard input");
+        if (schemas.encodesKeys()) {
+            records.expectJsonKeys();
         }
         PrintWriter err = spec.commandLine().getErr();
         boolean typed = Terminal.is(Terminal.Stream.IN);
@@ -130,8 +112,8 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
                 ProcessEnd.Watch _ =
                         ProcessEnd.onSignal(
                                 LIMIT_AT_INTERRUPT, () -> endAtOnce(producer, progress))) {
-            if (schema.isPresent()) {
-                sendEncodedLines(producer, topicName, progress, schema.get());
+            if (schemas.encodesKeys() || schemas.encodesValues()) {
+                sendEncodedLines(producer, topicName, progress);
             } else {
                 readInput(progress, lines -> sendLines(producer, topicName, progress, lines));
             }
@@ -161,7 +143,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     }
 
     private void readInput(SendProgress progress, LineUse use) throws IOException {
-        LineReader lines = encoding.open(System.in, schema.isPresent(), progress::say);
+        LineReader lines = encoding.open(System.in, schemas.encodesValues(), progress::say);
         try {
             use.accept(records.isJson() ? lines.joiningObjects() : lines);
         } catch (CharConversionException e) {
@@ -176,10 +158,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
                 line.isPresent() && !progress.isOver();
                 line = lines.next()) {
             long number = lines.lines();
-            if (number == 1 && !records.isJson() && endsInCr(line.get())) {
-                progress.say(
-                        "the input's lines end in CRLF, and the CR becomes part of each record: use --crlf to remove it");
-            }
+            warnOfCr(progress, number, line.get());
             try {
                 records.read(line.get())
                         .ifPresent(read -> send(producer, topicName, progress, read, number));
@@ -190,15 +169,14 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
         }
     }
 
-    private void sendEncodedLines(
-            ProducerClient producer, String topicName, SendProgress progress, NumberOrLatest chosen)
+    private void sendEncodedLines(ProducerClient producer, String topicName, SendProgress progress)
             throws IOException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            ValueEncoder encoder = new ValueEncoder(admin.schemas(), topicName, chosen, message);
+            var encoder = schemas.encoder(admin.schemas(), topicName);
             readInput(
                     progress,
                     reader -> {
-                        EncodedLines lines = new EncodedLines(reader, records, encoder::encode);
+                        EncodedLines lines = new EncodedLines(reader, records, encoder);
                         while (!progress.isOver()) {
                             Optional<EncodedLines.Batch> batch = lines.next();
                             if (batch.isEmpty()) {
@@ -218,6 +196,9 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
         for (EncodedLines.Line line : batch.lines()) {
             if (progress.isOver()) {
                 return;
+            }
+            if (!schemas.encodesValues()) {
+                warnOfCr(progress, line.number(), line.record().record().value());
             }
             try {
                 send(producer, topicName, progress, line.record(), line.number());
@@ -250,6 +231,13 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
         } catch (RuntimeException e) {
             progress.notSent();
             throw e;
+        }
+    }
+
+    private void warnOfCr(SendProgress progress, long number, @Nullable Bytes text) {
+        if (number == 1 && !records.isJson() && text != null && endsInCr(text)) {
+            progress.say(
+                    "the input's lines end in CRLF, and the CR becomes part of each record: use --crlf to remove it");
         }
     }
 

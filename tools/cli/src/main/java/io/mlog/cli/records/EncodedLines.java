@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads lines whose values are JSON, and has them encoded with a schema. The lines that have
- * already arrived share a request, and no line waits for a later one. Owned by one thread.
+ * Reads lines whose keys or values are JSON, and has them encoded with a schema. The lines that
+ * have already arrived share a request, and no line waits for a later one. Owned by one thread.
  */
 final class EncodedLines {
     private final LineReader lines;

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
             "  mlog produce orders --key alice --header source=shop < orders.txt",
             "  # Encode JSON with the latest schema of the subject orders-value:",
             "  echo '{\"apples\":2}' | mlog produce orders --schema latest",
+            "  echo '{\"id\":7}:{\"apples\":2}' | mlog produce orders -K : --key-schema latest --schema latest",
             "  # Delete the key alice from a compacted topic:",
             "  echo alice: | mlog produce users --key-separator : --tombstones",
             "  # Copy a topic with its keys, headers, timestamps and partitions:",

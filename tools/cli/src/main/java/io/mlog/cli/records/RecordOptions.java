@@ -60,6 +60,17 @@ final class RecordOptions {
                     "Send an empty value as null (a tombstone), which deletes the key from a compacted topic. Requires --key or --key-separator.")
     private boolean tombstones;
 
+    private boolean jsonKeys;
+
+    /** Makes a separator inside a key's JSON, such as the colon of a field, part of the key. */
+    void expectJsonKeys() {
+        jsonKeys = true;
+    }
+
+    boolean hasKeys() {
+        return isJson() || key.isPresent() || keySeparator.isPresent();
+    }
+
     /** What is wrong with the options together; empty when nothing is. */
     Optional<String> fault() {
         boolean ofLine = keySeparator.isPresent() || key.isPresent() || !headers.isEmpty();
@@ -128,7 +139,10 @@ final class RecordOptions {
         if (keySeparator.isPresent()) {
             String separator = keySeparator.get();
             NewRecord parted =
-                    KeyedLine.split(line, separator.getBytes(StandardCharsets.UTF_8))
+                    KeyedLine.split(
+                                    line,
+                                    separator.getBytes(StandardCharsets.UTF_8),
+                                    jsonKeys ? KeyedLine.jsonLength(line) : 0)
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
                                             "the key separator '%s' is missing"

@@ -80,19 +80,19 @@ final class LineReaderTest {
 
     @Test
     void keyEndsAtTheFirstSeparator() {
-        assertThat(KeyedLine.split(Bytes.utf8("k::v::w"), "::".getBytes(UTF_8)).orElseThrow())
+        assertThat(KeyedLine.split(Bytes.utf8("k::v::w"), "::".getBytes(UTF_8), 0).orElseThrow())
                 .satisfies(record -> {
                     assertThat(record.key()).isEqualTo(Bytes.utf8("k"));
                     assertThat(record.value()).isEqualTo(Bytes.utf8("v::w"));
                 });
-        assertThat(KeyedLine.split(Bytes.utf8("::"), "::".getBytes(UTF_8)).orElseThrow())
+        assertThat(KeyedLine.split(Bytes.utf8("::"), "::".getBytes(UTF_8), 0).orElseThrow())
                 .satisfies(record -> {
                     assertThat(record.key()).isEqualTo(Bytes.EMPTY);
                     assertThat(record.value()).isEqualTo(Bytes.EMPTY);
                 });
-        assertThat(KeyedLine.split(Bytes.utf8("none:"), "::".getBytes(UTF_8))).isEmpty();
+        assertThat(KeyedLine.split(Bytes.utf8("none:"), "::".getBytes(UTF_8), 0)).isEmpty();
         Bytes inner = Bytes.of("a:bc:d".getBytes(UTF_8), 2, 2);
-        assertThat(KeyedLine.split(inner, ":".getBytes(UTF_8))).isEmpty();
+        assertThat(KeyedLine.split(inner, ":".getBytes(UTF_8), 0)).isEmpty();
     }
 
     private static List<String> lines(String text) throws IOException {

@@ -1,6 +1,7 @@
 package io.mlog.console.registry;
 
 import io.mlog.client.Schemas;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodedRecord;
@@ -12,13 +13,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
-/** Encodes the JSON values of records with one schema. Tombstones stay as they are. Thread-safe. */
+/** Encodes the JSON values or keys of records with one schema. Null stays null. Thread-safe. */
 public final class ValueEncoder {
     private final Schemas schemas;
     private final String topic;
     private final Optional<String> message;
     private final OptionalInt schemaId;
+    private final boolean keys;
 
     /**
      * The encoded records, up to the first one that does not match the schema.
@@ -36,6 +39,16 @@ public final class ValueEncoder {
      */
     public ValueEncoder(
             Schemas schemas, String topic, NumberOrLatest schema, Optional<String> message) {
+        this(schemas, topic, schema, message, false);
+    }
+
+    private ValueEncoder(
+            Schemas schemas,
+            String topic,
+            NumberOrLatest schema,
+            Optional<String> message,
+            boolean keys) {
+        this.keys = keys;
         this.schemas = schemas;
         this.topic = topic;
         this.message = message;
@@ -48,35 +61,63 @@ public final class ValueEncoder {
         }
     }
 
+    /** An encoder of keys, whose latest schema is that of the subject {@code TOPIC-key}. */
+    public static ValueEncoder ofKeys(
+            Schemas schemas, String topic, NumberOrLatest schema, Optional<String> message) {
+        int id = schema.number().orElseGet(() -> latestId(schemas, topic + "-key"));
+        return new ValueEncoder(schemas, topic, NumberOrLatest.of(id), message, true);
+    }
+
+    private static int latestId(Schemas schemas, String subject) {
+        return new Registry(schemas)
+                .latest(subject)
+                .orElseThrow(() ->
+                        new MlogException(
+                                ErrorCode.RESOURCE_NOT_FOUND,
+                                "the subject '%s' has no schema; add one with 'mlog schema register'"
+                                        .formatted(subject)))
+                .id();
+    }
+
     /** Encodes the records in as few requests as possible. */
     public Result encode(List<NewRecord> records) {
         List<Bytes> documents =
-                records.stream().map(NewRecord::value).filter(Objects::nonNull).toList();
+                records.stream().map(this::document).filter(Objects::nonNull).toList();
         Iterator<EncodeValues.Encoded> values =
                 schemas.encode(topic, schemaId, message, documents).values().iterator();
         List<NewRecord> encoded = new ArrayList<>();
         for (NewRecord record : records) {
-            if (record.value() == null) {
+            if (document(record) == null) {
                 encoded.add(record);
                 continue;
             }
             EncodeValues.Encoded value = values.next();
             if (value.bytes().isEmpty()) {
-                return new Result(encoded, value.problem());
+                return new Result(
+                        encoded,
+                        value.problem()
+                                .map(problem ->
+                                        keys
+                                                ? "the key must be JSON that matches its schema: "
+                                                        + problem
+                                                : problem));
             }
-            encoded.add(withValue(record, value.bytes().get()));
+            encoded.add(withEncoded(record, value.bytes().get()));
         }
         return new Result(encoded, Optional.empty());
     }
 
-    /** The value begins with its schema ID. Consumers would prefer an ID in a header to it. */
-    private static NewRecord withValue(NewRecord record, Bytes value) {
+    private @Nullable Bytes document(NewRecord record) {
+        return keys ? record.key() : record.value();
+    }
+
+    /** The bytes begin with their schema ID. Consumers would prefer an ID in a header to it. */
+    private NewRecord withEncoded(NewRecord record, Bytes bytes) {
+        String idHeader = keys ? DecodedRecord.KEY_HEADER : DecodedRecord.VALUE_HEADER;
         return new NewRecord(
-                record.key(),
-                value,
-                record.headers().stream()
-                        .filter(header -> !header.key().equals(DecodedRecord.VALUE_HEADER))
-                        .toList(),
+                keys ? bytes : record.key(),
+                keys ? record.value() : bytes,
+                record.headers().stream().filter(header -> !header.key().equals(idHeader)).toList(),
                 record.timestampMs());
     }
 }
