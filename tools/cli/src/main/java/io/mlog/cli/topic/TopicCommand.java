@@ -18,6 +18,7 @@ public final class TopicCommand {
                 CommandTree.of(CreateTopicCommand.class),
                 CommandTree.of(DeleteTopicCommand.class),
                 CommandTree.of(DeleteRecordsCommand.class),
+                CommandTree.of(PurgeTopicCommand.class),
                 CommandTree.of(ListTopicsCommand.class),
                 CommandTree.of(DescribeTopicCommand.class),
                 CommandTree.of(TopicVolumeCommand.class),
