@@ -3,11 +3,11 @@ package io.mlog.client;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.FetchedRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,16 +22,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes one topic. Records of a partition are returned in offset order; partitions are
- * interleaved in the order in which their records arrive. Not thread-safe: concurrent use throws
- * {@link IllegalStateException}. Only {@link #wakeup} and {@link #close} may be called from any
- * thread.
+ * Consumes a topic or a {@link Subscription}. Records of a partition are returned in offset order;
+ * partitions are interleaved in the order in which their records arrive. Not thread-safe:
+ * concurrent use throws {@link IllegalStateException}. Only {@link #wakeup} and {@link #close} may
+ * be called from any thread.
  *
  * <p>A consumer with an ID can commit offsets. {@link #commit} stores the position after the
  * records returned so far, and the next consumer with that ID resumes there. The consumer commits
@@ -66,10 +65,15 @@ public final class ConsumerClient implements AutoCloseable {
     private final Map<TopicPartition, PartitionReader> readers = new HashMap<>();
     private final Map<TopicPartition, Long> positions = new TreeMap<>();
     private final Map<TopicPartition, Long> committed = new ConcurrentHashMap<>();
+
+    /** Readers of a pattern whose topic was not found. They pause until a lookup lists it again. */
+    private final Set<PartitionReader> missing = new HashSet<>();
+
     private ConsumerEvent.@Nullable Records current;
     private int usedOfCurrent;
     private long lookedNanos;
-    private boolean topicSeen;
+    private boolean started;
+    private CompletableFuture<?> lookup = CompletableFuture.completedFuture(true);
     private CompletableFuture<Boolean> lastCommit = CompletableFuture.completedFuture(true);
     private volatile boolean closed;
 
@@ -86,7 +90,6 @@ public final class ConsumerClient implements AutoCloseable {
                                 caller,
                                 fetchBuffer,
                                 config.id().orElseThrow(),
-                                config.topic(),
                                 UUID.randomUUID().toString(),
                                 config.maxPollInterval())
                         : null;
@@ -96,6 +99,7 @@ public final class ConsumerClient implements AutoCloseable {
                                 new OffsetCommits(
                                         caller,
                                         id,
+                                        config.subscription(),
                                         () ->
                                                 membership == null
                                                         ? Optional.empty()
@@ -140,11 +144,11 @@ public final class ConsumerClient implements AutoCloseable {
     public List<ConsumedRecord> poll(Duration timeout, int most) {
         Limits.atLeast("most", most, 1);
         return alone(() -> {
-            if (membership == null) {
-                start();
-                lookForPartitions();
-            } else {
-                join(membership);
+            start();
+            lookForPartitions();
+            if (membership != null) {
+                membership.polled();
+                onLoop(membership::join);
             }
             return await(caller.clock().getAsLong() + timeout.toNanos(), most);
         });
@@ -244,40 +248,44 @@ public final class ConsumerClient implements AutoCloseable {
         }
     }
 
-    /** Checks that the topic exists: a group would wait for a missing topic without an error. */
-    private void join(Membership membership) {
-        if (!topicSeen) {
-            caller.await(partitionCount());
-            topicSeen = true;
+    /** Also checks that the topics exist: a group would wait for a missing one without an error. */
+    private void start() {
+        if (!started) {
+            follow(caller.await(config.subscription().partitionCounts(caller)), startOffsets::of);
+            lookedNanos = caller.clock().getAsLong();
+            started = true;
         }
-        membership.polled();
-        onLoop(membership::join);
     }
 
-    private void start() {
-        if (!readers.isEmpty()) {
-            return;
-        }
-        int count = caller.await(partitionCount());
-        lookedNanos = caller.clock().getAsLong();
-        List<TopicPartition> wanted = new ArrayList<>();
-        for (int partition : config.partitions().isEmpty() ? range(0, count) : sorted()) {
-            if (partition >= count) {
-                throw new MlogException(
-                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "topic %s has no partition %s: the highest partition number is %s"
-                                .formatted(config.topic(), partition, count - 1));
+    /** Adapts to the topics that exist now. In a group, the next assignment changes the readers. */
+    private void follow(
+            Map<String, Integer> partitionCounts,
+            Function<TopicPartition, CompletableFuture<Long>> startOffset) {
+        Set<TopicPartition> wanted = config.partitionsOf(partitionCounts);
+        for (PartitionReader reader : List.copyOf(missing)) {
+            if (wanted.contains(reader.partition())) {
+                missing.remove(reader);
+                onLoop(reader::resume);
+            } else if (membership == null) {
+                stopReading(Set.of(reader.partition()));
             }
-            wanted.add(new TopicPartition(config.topic(), partition));
         }
-        open(wanted, startOffsets::of);
+        if (membership == null) {
+            open(wanted.stream().filter(each -> !readers.containsKey(each)).toList(), startOffset);
+        } else {
+            onLoop(() -> membership.subscribe(List.copyOf(partitionCounts.keySet())));
+        }
     }
 
     private void open(
             List<TopicPartition> partitions,
             Function<TopicPartition, CompletableFuture<Long>> startOffset) {
-        List<CompletableFuture<Long>> offsets = partitions.stream().map(startOffset).toList();
-        List<Long> found = offsets.stream().map(caller::await).toList();
+        List<CompletableFuture<Optional<Long>>> offsets =
+                partitions.stream()
+                        .map(startOffset)
+                        .map(config.subscription()::unlessDeleted)
+                        .toList();
+        List<Long> found = offsets.stream().map(each -> caller.await(each).orElse(0L)).toList();
         for (int i = 0; i < partitions.size(); i++) {
             TopicPartition partition = partitions.get(i);
             positions.put(partition, found.get(i));
@@ -291,17 +299,16 @@ public final class ConsumerClient implements AutoCloseable {
     private void lookForPartitions() {
         long nowNanos = caller.clock().getAsLong();
         if (config.partitions().isEmpty()
+                && (membership == null || config.subscription().isPattern())
+                && lookup.isDone()
                 && nowNanos - lookedNanos > config.partitionRefresh().toNanos()) {
             lookedNanos = nowNanos;
-            partitionCount()
-                    .thenAccept(count -> fetchBuffer.put(new ConsumerEvent.PartitionCount(count)));
+            lookup =
+                    config.subscription()
+                            .partitionCounts(caller)
+                            .thenAccept(
+                                    counts -> fetchBuffer.put(new ConsumerEvent.Topics(counts)));
         }
-    }
-
-    private CompletableFuture<Integer> partitionCount() {
-        return caller.topic(config.topic(), false, caller.requestDeadline())
-                .thenApply(DescribeTopic.Response::partitions)
-                .thenApply(List::size);
     }
 
     private List<ConsumedRecord> await(long untilNanos, int most) {
@@ -326,10 +333,12 @@ public final class ConsumerClient implements AutoCloseable {
             if (isOpen(records.reader())) {
                 current = records;
             }
-        } else if (event instanceof ConsumerEvent.PartitionCount partitions) {
-            add(partitions.count());
+        } else if (event instanceof ConsumerEvent.Topics topics) {
+            follow(topics.partitionCounts(), startOffsets::ofAdded);
         } else if (event instanceof ConsumerEvent.Trouble trouble) {
-            if (isOpen(trouble.reader())) {
+            if (isOpen(trouble.reader()) && config.subscription().tolerates(trouble.problem())) {
+                missing.add(trouble.reader());
+            } else if (isOpen(trouble.reader())) {
                 onLoop(trouble.reader()::resume);
                 throw trouble.problem();
             }
@@ -374,17 +383,6 @@ public final class ConsumerClient implements AutoCloseable {
             readMore();
         }
         return records;
-    }
-
-    private void add(int count) {
-        List<TopicPartition> added = new ArrayList<>();
-        for (int partition : range(0, count)) {
-            TopicPartition each = new TopicPartition(config.topic(), partition);
-            if (!readers.containsKey(each)) {
-                added.add(each);
-            }
-        }
-        open(added, startOffsets::ofAdded);
     }
 
     private boolean isOpen(PartitionReader reader) {
@@ -437,6 +435,7 @@ public final class ConsumerClient implements AutoCloseable {
             PartitionReader reader = readers.remove(partition);
             if (reader != null) {
                 onLoop(reader::stop);
+                missing.remove(reader);
                 if (current != null && current.reader() == reader) {
                     current = null;
                     usedOfCurrent = 0;
@@ -473,14 +472,6 @@ public final class ConsumerClient implements AutoCloseable {
         } finally {
             user.unlock();
         }
-    }
-
-    private List<Integer> sorted() {
-        return config.partitions().stream().sorted().toList();
-    }
-
-    private static List<Integer> range(int from, int to) {
-        return IntStream.range(from, to).boxed().toList();
     }
 
     private static IllegalStateException noId() {

@@ -1,18 +1,24 @@
 package io.mlog.client;
 
-import io.mlog.model.TopicName;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchBatch;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The settings of a consumer. Create them with {@link #builder}.
  *
  * @param connection the connection settings
- * @param topic the topic to read
+ * @param subscription the topics to read
  * @param id the consumer ID under which offsets are committed; if empty, the consumer cannot commit
  * @param group whether the consumer joins the group named by {@code id} and shares the partitions
  *     with its members; otherwise it reads the partitions on its own
@@ -28,13 +34,13 @@ import java.util.stream.Collectors;
  *     by one response per partition
  * @param allowFollower whether to read from the first bootstrap broker that hosts a replica,
  *     instead of from the leader
- * @param partitionRefresh the interval between checks for new partitions
+ * @param partitionRefresh the interval between checks for new partitions and matching topics
  * @param uncommitted whether to include records of open and aborted transactions ({@code
  *     read_uncommitted})
  */
 public record ConsumerConfig(
         ConnectionConfig connection,
-        String topic,
+        Subscription subscription,
         Optional<String> id,
         boolean group,
         Duration maxPollInterval,
@@ -49,7 +55,10 @@ public record ConsumerConfig(
         Duration partitionRefresh,
         boolean uncommitted) {
     public ConsumerConfig {
-        TopicName.check(topic);
+        if (subscription.isPattern() && !partitions.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "partitions cannot be chosen together with a pattern");
+        }
         partitions = Set.copyOf(partitions);
         if (start instanceof StartAt.Committed && id.isEmpty()) {
             throw new IllegalArgumentException(
@@ -67,6 +76,41 @@ public record ConsumerConfig(
         Limits.wait("maxWait", maxWait);
         Limits.atLeast("bufferBytes", bufferBytes, 1);
         Limits.atLeast("partitionRefresh", partitionRefresh, Duration.ofMillis(1));
+    }
+
+    /** Creates settings for one topic. */
+    public ConsumerConfig(
+            ConnectionConfig connection,
+            String topic,
+            Optional<String> id,
+            boolean group,
+            Duration maxPollInterval,
+            Set<Integer> partitions,
+            StartAt start,
+            int maxPollRecords,
+            int fetchMaxRecords,
+            int fetchMaxBytes,
+            Duration maxWait,
+            long bufferBytes,
+            boolean allowFollower,
+            Duration partitionRefresh,
+            boolean uncommitted) {
+        this(
+                connection,
+                Subscription.of(List.of(topic)),
+                id,
+                group,
+                maxPollInterval,
+                partitions,
+                start,
+                maxPollRecords,
+                fetchMaxRecords,
+                fetchMaxBytes,
+                maxWait,
+                bufferBytes,
+                allowFollower,
+                partitionRefresh,
+                uncommitted);
     }
 
     /** Creates settings with {@code read_committed} isolation. */
@@ -104,6 +148,33 @@ public record ConsumerConfig(
     }
 
     /**
+     * The topic to read. For several topics or a pattern, the text of the {@link #subscription}.
+     */
+    public String topic() {
+        return subscription.toString();
+    }
+
+    /** The partitions to read of topics with these partition counts. */
+    Set<TopicPartition> partitionsOf(Map<String, Integer> partitionCounts) {
+        Set<TopicPartition> wanted = new TreeSet<>();
+        partitionCounts.forEach((topic, count) -> {
+            for (int partition :
+                    partitions.isEmpty()
+                            ? IntStream.range(0, count).boxed().toList()
+                            : new TreeSet<>(partitions)) {
+                if (partition >= count) {
+                    throw new MlogException(
+                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                            "topic %s has no partition %s: the highest partition number is %s"
+                                    .formatted(topic, partition, count - 1));
+                }
+                wanted.add(new TopicPartition(topic, partition));
+            }
+        });
+        return wanted;
+    }
+
+    /**
      * Returns a builder with the defaults: all partitions, from the beginning, without a consumer
      * ID.
      */
@@ -115,6 +186,7 @@ public record ConsumerConfig(
     public static final class Builder {
         private ConnectionConfig connection = ConnectionConfig.builder().build();
         private String topic = "";
+        private Optional<Subscription> subscription = Optional.empty();
         private Optional<String> id = Optional.empty();
         private boolean group;
         private Duration maxPollInterval = Duration.ofMinutes(5);
@@ -148,6 +220,15 @@ public record ConsumerConfig(
         /** The topic to read. */
         public Builder topic(String topic) {
             this.topic = topic;
+            this.subscription = Optional.empty();
+            return this;
+        }
+
+        /**
+         * The topics to read. Use this instead of {@link #topic} for several topics or a pattern.
+         */
+        public Builder subscription(Subscription subscription) {
+            this.subscription = Optional.of(subscription);
             return this;
         }
 
@@ -232,7 +313,7 @@ public record ConsumerConfig(
             return this;
         }
 
-        /** Time between two checks for new partitions; default 1 min. */
+        /** Time between two checks for new partitions and matching topics; default 1 min. */
         public Builder partitionRefresh(Duration partitionRefresh) {
             this.partitionRefresh = partitionRefresh;
             return this;
@@ -247,7 +328,7 @@ public record ConsumerConfig(
         public ConsumerConfig build() {
             return new ConsumerConfig(
                     connection,
-                    topic,
+                    subscription.orElseGet(() -> Subscription.of(List.of(topic))),
                     id,
                     group,
                     maxPollInterval,

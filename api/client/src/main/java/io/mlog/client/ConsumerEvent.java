@@ -6,6 +6,7 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
 import java.util.List;
+import java.util.Map;
 
 /** Events from the event loop for the consumer's thread. */
 sealed interface ConsumerEvent {
@@ -34,8 +35,8 @@ sealed interface ConsumerEvent {
     /** A partition cannot be read; its reader pauses until {@link PartitionReader#resume}. */
     record Trouble(PartitionReader reader, MlogException problem) implements ConsumerEvent {}
 
-    /** The topic has this many partitions. */
-    record PartitionCount(int count) implements ConsumerEvent {}
+    /** The subscribed topics that exist now, with their numbers of partitions. */
+    record Topics(Map<String, Integer> partitionCounts) implements ConsumerEvent {}
 
     /** The group's coordinator has assigned these partitions to this member. */
     record Assignment(List<TopicPartition> partitions) implements ConsumerEvent {}

@@ -38,7 +38,7 @@ final class Membership {
     private final ClusterCaller caller;
     private final FetchBuffer fetchBuffer;
     private final String group;
-    private final String topic;
+
     private final String memberId;
     private final Duration maxPollInterval;
     private volatile Optional<CommitOffset.Membership> current = Optional.empty();
@@ -46,6 +46,8 @@ final class Membership {
     private int epoch = GroupHeartbeat.JOIN;
     private List<TopicPartition> owned = List.of();
     private boolean ownedTold;
+    private List<String> topics = List.of();
+    private boolean topicsSent;
     private boolean asking;
     private boolean away;
     private boolean left;
@@ -55,13 +57,12 @@ final class Membership {
             ClusterCaller caller,
             FetchBuffer fetchBuffer,
             String group,
-            String topic,
             String memberId,
             Duration maxPollInterval) {
         this.caller = caller;
         this.fetchBuffer = fetchBuffer;
         this.group = group;
-        this.topic = topic;
+
         this.memberId = memberId;
         this.maxPollInterval = maxPollInterval;
     }
@@ -74,6 +75,17 @@ final class Membership {
     /** The consumer has polled. Any thread. */
     void polled() {
         polledNanos = caller.clock().getAsLong();
+    }
+
+    /** Sets the topics, before joining and whenever they may have changed. */
+    void subscribe(List<String> newTopics) {
+        if (!newTopics.equals(topics)) {
+            topics = newTopics;
+            topicsSent = false;
+            if (current.isPresent()) {
+                beat();
+            }
+        }
     }
 
     /** Joins, or joins again after an absence. */
@@ -125,11 +137,13 @@ final class Membership {
         }
         boolean tell = joining || !ownedTold;
         ownedTold = true;
+        boolean sendTopics = joining || !topicsSent;
+        topicsSent = true;
         caller.coordinator(
                         group,
                         request(
                                 epoch,
-                                joining ? Optional.of(List.of(topic)) : Optional.empty(),
+                                sendTopics ? Optional.of(topics) : Optional.empty(),
                                 tell ? Optional.of(owned) : Optional.empty()),
                         caller.requestDeadline())
                 .whenComplete(SafeCallbacks.callback(this::answered, this::broken));
@@ -152,7 +166,7 @@ final class Membership {
         current = Optional.of(new CommitOffset.Membership(memberId, epoch));
         answer.assignment()
                 .ifPresent(partitions -> fetchBuffer.put(new ConsumerEvent.Assignment(partitions)));
-        if (ownedTold) {
+        if (ownedTold && topicsSent) {
             beatIn(answer.heartbeatIntervalMs());
         } else {
             beat();
@@ -160,8 +174,9 @@ final class Membership {
     }
 
     private void failed(@Nullable Throwable failure) {
-        // The heartbeat may not have arrived, so the partitions are reported again.
+        // The heartbeat may not have arrived, so the partitions and topics are sent again.
         ownedTold = false;
+        topicsSent = false;
         Throwable cause = failure == null ? null : MlogException.causeOf(failure);
         if (cause instanceof MlogException refusal) {
             switch (refusal.code()) {

@@ -20,12 +20,17 @@ final class OffsetCommits {
 
     private final ClusterCaller caller;
     private final String id;
+    private final Subscription subscription;
     private final Supplier<Optional<CommitOffset.Membership>> member;
 
     OffsetCommits(
-            ClusterCaller caller, String id, Supplier<Optional<CommitOffset.Membership>> member) {
+            ClusterCaller caller,
+            String id,
+            Subscription subscription,
+            Supplier<Optional<CommitOffset.Membership>> member) {
         this.caller = caller;
         this.id = id;
+        this.subscription = subscription;
         this.member = member;
     }
 
@@ -40,8 +45,14 @@ final class OffsetCommits {
         CompletableFuture<?>[] commits =
                 offsets.entrySet().stream()
                         .map(each ->
-                                one(each.getKey(), each.getValue(), deadline)
-                                        .thenRun(() -> done.accept(each.getKey(), each.getValue())))
+                                subscription
+                                        .unlessDeleted(
+                                                one(each.getKey(), each.getValue(), deadline))
+                                        .thenAccept(stored -> {
+                                            if (stored.isPresent()) {
+                                                done.accept(each.getKey(), each.getValue());
+                                            }
+                                        }))
                         .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(commits).thenApply(nothing -> true);
     }

@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a share group that reads one topic. {@link #poll} locks records, and the application
- * must {@linkplain #acknowledge acknowledge} each before its lock expires. Otherwise the record is
- * delivered again. A new group starts at the latest offset; see {@link ShareStart}.
+ * A member of a share group. {@link #poll} locks records, and the application must {@linkplain
+ * #acknowledge acknowledge} each before its lock expires. Otherwise the record is delivered again.
+ * A new group starts at the latest offset; see {@link ShareStart}.
  *
  * <p>One thread at a time. The client's I/O thread sends the heartbeats.
  */
@@ -61,11 +61,11 @@ public final class ShareConsumer implements AutoCloseable {
         }
     }
 
-    private ShareConsumer(AdminClient client, String group, String topic) {
+    private ShareConsumer(AdminClient client, String group, Subscription subscription) {
         this.client = client;
         this.caller = client.records().caller();
         this.group = group;
-        this.member = new ShareMember(group, topic);
+        this.member = new ShareMember(group, subscription);
     }
 
     /**
@@ -74,10 +74,19 @@ public final class ShareConsumer implements AutoCloseable {
      * @throws MlogException if the topic does not exist, or the group cannot be joined
      */
     public static ShareConsumer connect(ConnectionConfig config, String group, String topic) {
+        return connect(config, group, Subscription.of(List.of(topic)));
+    }
+
+    /**
+     * Joins the group with several topics or a pattern. Each heartbeat looks for matching topics.
+     */
+    public static ShareConsumer connect(
+            ConnectionConfig config, String group, Subscription subscription) {
         AdminClient client = AdminClient.connect(config);
         try {
-            client.describeTopic(topic);
-            ShareConsumer consumer = new ShareConsumer(client, group, topic);
+
+            ShareConsumer consumer = new ShareConsumer(client, group, subscription);
+            consumer.caller.await(subscription.partitionCounts(consumer.caller));
             consumer.beatAfter(consumer.caller.await(consumer.member.heartbeat(client)));
             return consumer;
         } catch (RuntimeException e) {

@@ -31,12 +31,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A membership in a share group, for programs that acquire records on behalf of other workers.
  * Applications use {@link ShareConsumer}. A member has no connection or thread: each call uses the
- * connections of the given client. It reads all partitions of its topic, whatever its assignment.
+ * connections of the given client. It reads all partitions of its topics, whatever its assignment.
  *
  * <p>Thread-safe, but only one heartbeat may be in progress at a time.
  */
 public final class ShareMember {
     private static final long LEAVE_TIMEOUT_MS = 2000;
+    private static final Duration NO_TOPICS_INTERVAL = Duration.ofSeconds(1);
     private static final long LEADERS_MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The longest wait at one of several leaders, by which it delays the records of the others. */
@@ -49,7 +50,7 @@ public final class ShareMember {
     private static final long MAX_THROTTLE_MS = 20_000;
 
     private final String group;
-    private final String topic;
+    private final Subscription subscription;
     private final String memberId = UUID.randomUUID().toString();
 
     /** The leaders that have served this member since it joined. */
@@ -61,18 +62,28 @@ public final class ShareMember {
     private final AtomicInteger turn = new AtomicInteger(memberId.hashCode());
     private volatile int epoch = GroupHeartbeat.JOIN;
     private volatile boolean left;
+
+    /** The topics to read, which the last heartbeat has subscribed to. */
+    private volatile List<String> topics = List.of();
+
     private volatile @Nullable Leaders leaders;
 
     /** The size of the largest record in the last response. */
     private volatile long recordBytes = 1;
 
-    /** The leader of each partition, by its number. */
-    private record Leaders(List<Optional<HostPort>> addresses, long atNanos) {}
+    /** The leader of each partition. */
+    private record Leaders(
+            List<Map.Entry<TopicPartition, Optional<HostPort>>> addresses, long atNanos) {}
 
     /** Creates a member that joins with its first heartbeat. */
     public ShareMember(String group, String topic) {
+        this(group, Subscription.of(List.of(topic)));
+        topics = List.of(topic);
+    }
+
+    ShareMember(String group, Subscription subscription) {
         this.group = group;
-        this.topic = topic;
+        this.subscription = subscription;
     }
 
     String memberId() {
@@ -94,16 +105,26 @@ public final class ShareMember {
     }
 
     private CompletableFuture<Duration> beat(ClusterCaller caller, int sentEpoch) {
+        return subscription.resolve(caller).thenCompose(found -> beat(caller, sentEpoch, found));
+    }
+
+    private CompletableFuture<Duration> beat(
+            ClusterCaller caller, int sentEpoch, List<String> found) {
         boolean joining = sentEpoch == GroupHeartbeat.JOIN;
+        if (joining && found.isEmpty()) {
+            // The coordinator rejects a member that joins without topics.
+            return CompletableFuture.completedFuture(NO_TOPICS_INTERVAL);
+        }
         ShareGroupHeartbeat.Request request =
                 new ShareGroupHeartbeat.Request(
                         group,
                         memberId,
                         sentEpoch,
-                        joining ? Optional.of(List.of(topic)) : Optional.empty());
+                        joining || !found.equals(topics) ? Optional.of(found) : Optional.empty());
         return caller.coordinator(group, request, caller.requestDeadline())
                 .thenApply(response -> {
                     epoch = response.memberEpoch();
+                    topics = found;
                     if (joining) {
                         opened.clear();
                     }
@@ -155,6 +176,11 @@ public final class ShareMember {
         List<Map.Entry<Optional<HostPort>, List<TopicPartition>>> order =
                 List.copyOf(byLeader(client).entrySet());
         int waitMs = (int) Math.min(maxWait.toMillis(), Limits.LONGEST.toMillis());
+        if (order.isEmpty()) {
+            round.caller.await(
+                    new CompletableFuture<Boolean>()
+                            .completeOnTimeout(true, waitMs, TimeUnit.MILLISECONDS));
+        }
         for (int i = 0; i < order.size() && round.wantsMore(); i++) {
             round.fetch(
                     order.get(i).getKey(), order.get(i).getValue(), order.size() == 1 ? waitMs : 0);
@@ -171,23 +197,31 @@ public final class ShareMember {
     private Map<Optional<HostPort>, List<TopicPartition>> byLeader(AdminClient client) {
         Leaders known = leaders;
         if (known == null || System.nanoTime() - known.atNanos > LEADERS_MAX_AGE_NANOS) {
-            known =
-                    new Leaders(
-                            client.describeTopic(topic).partitions().stream()
-                                    .map(DescribeTopic.Partition::leaderAddr)
-                                    .toList(),
-                            System.nanoTime());
+            known = findLeaders(client.records().caller());
             leaders = known;
         }
         int count = known.addresses.size();
-        int first = Math.floorMod(turn.getAndIncrement(), count);
+        int first = Math.floorMod(turn.getAndIncrement(), Math.max(1, count));
         Map<Optional<HostPort>, List<TopicPartition>> byLeader = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
-            int partition = (first + i) % count;
-            byLeader.computeIfAbsent(known.addresses.get(partition), leader -> new ArrayList<>())
-                    .add(new TopicPartition(topic, partition));
+            var partition = known.addresses.get((first + i) % count);
+            byLeader.computeIfAbsent(partition.getValue(), leader -> new ArrayList<>())
+                    .add(partition.getKey());
         }
         return byLeader;
+    }
+
+    private Leaders findLeaders(ClusterCaller caller) {
+        List<Map.Entry<TopicPartition, Optional<HostPort>>> addresses = new ArrayList<>();
+        for (DescribeTopic.Response topic : caller.await(subscription.describe(caller, topics))) {
+            for (DescribeTopic.Partition each : topic.partitions()) {
+                addresses.add(
+                        Map.entry(
+                                new TopicPartition(topic.topic(), each.partition()),
+                                each.leaderAddr()));
+            }
+        }
+        return new Leaders(addresses, System.nanoTime());
     }
 
     /**
@@ -296,7 +330,11 @@ public final class ShareMember {
             partitions.forEach(each ->
                     results.add(
                             new ShareFetch.Partition(
-                                    topic, each.partition(), TopicId.ZERO, List.of(), error)));
+                                    each.topic(),
+                                    each.partition(),
+                                    TopicId.ZERO,
+                                    List.of(),
+                                    error)));
         }
 
         ShareFetch.Response end() {

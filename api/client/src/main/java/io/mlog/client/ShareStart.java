@@ -34,7 +34,13 @@ public final class ShareStart {
 
     /** Whether the group has not read the topic yet, and will skip the records that it has now. */
     public static boolean isAtEnd(AdminClient client, String group, String topic) {
-        return !startedTopics(client, group).contains(topic)
+        return isAtEnd(client, group, Subscription.of(List.of(topic)));
+    }
+
+    /** Whether the group will skip the records of a subscribed topic that it has not read yet. */
+    public static boolean isAtEnd(AdminClient client, String group, Subscription subscription) {
+        return (subscription.isPattern()
+                        || !startedTopics(client, group).containsAll(subscription.topics(client)))
                 && config(client.describeGroupConfigs(group))
                         .flatMap(DescribeConfigs.Config::value)
                         .equals(Optional.of("latest"));
@@ -49,8 +55,14 @@ public final class ShareStart {
      *     because it reads other topics or has its own value for the config
      */
     public static void atBeginning(AdminClient client, String group, String topic) {
+        atBeginning(client, group, Subscription.of(List.of(topic)));
+    }
+
+    /** Like {@link #atBeginning(AdminClient, String, String)}, for all subscribed topics. */
+    public static void atBeginning(AdminClient client, String group, Subscription subscription) {
+        List<String> topics = subscription.topics(client);
         Set<String> started = startedTopics(client, group);
-        if (started.contains(topic)) {
+        if (!subscription.isPattern() && started.containsAll(topics)) {
             return;
         }
         DescribeConfigs.Response configs = client.describeGroupConfigs(group);
@@ -72,12 +84,12 @@ public final class ShareStart {
                             Map.of(CONFIG, Optional.of(EARLIEST))));
         }
         Set<HostPort> checked = new HashSet<>();
-        for (DescribeTopic.Partition each : client.describeTopic(topic).partitions()) {
-            if (each.leaderAddr().filter(checked::add).isPresent()) {
-                awaitConfig(
-                        client.records().caller(),
-                        group,
-                        new TopicPartition(topic, each.partition()));
+        ClusterCaller caller = client.records().caller();
+        for (DescribeTopic.Response topic : caller.await(subscription.describe(caller, topics))) {
+            for (DescribeTopic.Partition each : topic.partitions()) {
+                if (each.leaderAddr().filter(checked::add).isPresent()) {
+                    awaitConfig(caller, group, new TopicPartition(topic.topic(), each.partition()));
+                }
             }
         }
     }

@@ -153,7 +153,11 @@ final class MlogTest {
             quoteCharacter = '"',
             value = {
                 "topic create a --topic b | the topic is given twice",
-                "topic create a b | unexpected argument 'b'",
+                "topic delete a b | unexpected argument 'b'",
+                "consume a* | --pattern 'orders-.*'",
+                "consume --pattern *a | is not a regular expression",
+                "consume a --pattern b | cannot be combined with topic names",
+                "consume --pattern a --partition 0 | together with a pattern",
                 "topic delete --topic --if-exists | --topic needs a value",
                 "topic delete -t -o json | -t needs a value",
                 "topic create a --partitons 3 | Did you mean '--partitions'?",
@@ -166,6 +170,8 @@ final class MlogTest {
                 "consume t --decode --raw | --decode and --raw cannot be combined",
                 "produce t --schema newest | 'newest' is neither 'latest' nor a number",
                 "produce t --message Order | requires --schema",
+                "produce t --key-schema latest | requires --key, --key-separator or --input json",
+                "produce t --key-message Id | requires --key-schema",
                 "schema get s | Did you mean 'mlog schema show'?",
                 "schema show | the subject is missing",
                 "schema show s --version 0 | '0' is neither 'latest' nor a number",
@@ -186,7 +192,7 @@ final class MlogTest {
     void helpShowsWhatIsRequiredFirstAndTlsLast() {
         assertThat(run("topic", "create", "--help")).isZero();
         assertThat(out.toString())
-                .startsWith("Usage: mlog topic create TOPIC [OPTIONS]")
+                .startsWith("Usage: mlog topic create TOPIC... [OPTIONS]")
                 .containsSubsequence(
                         "Arguments:",
                         "Options:",

@@ -5,7 +5,7 @@ import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.cli.terminal.Terminal;
-import io.mlog.cli.topic.TopicOption;
+import io.mlog.cli.topic.TopicsOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConsumerClient;
 import io.mlog.client.ConsumerConfig;
@@ -13,6 +13,8 @@ import io.mlog.client.RebalanceListener;
 import io.mlog.client.ShareConsumer;
 import io.mlog.client.ShareStart;
 import io.mlog.client.StartAt;
+import io.mlog.client.Subscription;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import java.io.FileDescriptor;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,9 +43,19 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     /** Accepting, releasing and leaving may each take two seconds during a failover. */
     private static final Duration PATIENCE_OF_SHARE_GROUP = Duration.ofSeconds(8);
 
+    private static final Duration PATTERN_REFRESH = Duration.ofSeconds(2);
+
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private TopicOption topic = new TopicOption();
+    @Mixin private TopicsOption topics = new TopicsOption();
+
+    @Option(
+            names = {"--pattern", "--regex", "--include"},
+            paramLabel = "REGEX",
+            description =
+                    "Instead of TOPIC, read every topic whose whole name matches this regular"
+                            + " expression, including topics that are created later. Internal topics are excluded.")
+    private Optional<String> pattern = Optional.empty();
 
     @Option(
             names = "--id",
@@ -89,7 +103,8 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             paramLabel = "plain|json",
             description =
                     "Output format. plain (default) prints each value on a line. json prints an"
-                            + " object with partition, offset, timestampMs, key, value and headers.")
+                            + " object with partition, offset, timestampMs, key, value and headers."
+                            + " With several topics or a pattern, the object also has topic.")
     private Optional<Output> output = Optional.empty();
 
     @Option(
@@ -132,16 +147,18 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOutput();
+        Subscription subscription = subscription();
+        boolean several = subscription.isPattern() || topics.names().size() > 1;
         RecordForm form =
                 format.<RecordForm>map(given -> given)
-                        .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN)));
+                        .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN), several));
         RecordPrinter printer = new RecordPrinter(new FileOutputStream(FileDescriptor.out), form);
         RecordDecoder decoder = decoder();
         try {
             if (shareGroup.isPresent()) {
-                share(shareGroup.get(), printer, decoder);
+                share(shareGroup.get(), subscription, printer, decoder);
             } else {
-                consume(printer, decoder);
+                consume(subscription, printer, decoder);
             }
         } finally {
             admin.ifPresent(AdminClient::close);
@@ -149,36 +166,75 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         return decoder.isIncomplete() ? 1 : 0;
     }
 
-    private void share(String name, RecordPrinter printer, RecordDecoder decoder)
+    private Subscription subscription() {
+        if (pattern.isEmpty()) {
+            if (topics.names().stream().anyMatch(name -> name.contains("*"))) {
+                throw wrong(
+                        "a topic name cannot contain '*': use a pattern, such as --pattern 'orders-.*'");
+            }
+            return Subscription.of(topics.names());
+        }
+        if (!topics.isEmpty()) {
+            throw wrong("--pattern cannot be combined with topic names; put the pattern in quotes");
+        }
+        try {
+            return Subscription.matching(Pattern.compile(pattern.get()));
+        } catch (PatternSyntaxException e) {
+            throw wrong(
+                    "--pattern '%s' is not a regular expression such as 'orders-.*': %s"
+                            .formatted(pattern.get(), e.getDescription()));
+        }
+    }
+
+    private void checkMatches(Subscription subscription) {
+        if (subscription.isPattern() && subscription.topics(admin()).isEmpty()) {
+            String none =
+                    "no topic's whole name matches the regular expression '%s'"
+                            .formatted(subscription);
+            if (untilEnd) {
+                throw new MlogException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, none);
+            }
+            notice(none + "; waiting for such a topic");
+        }
+    }
+
+    private void share(
+            String name, Subscription subscription, RecordPrinter printer, RecordDecoder decoder)
             throws IOException, InterruptedException {
         checkShareOptions(name);
+        checkMatches(subscription);
         try (ShareConsumer consumer =
-                ShareConsumer.connect(connect.connection(), name, topic.name())) {
+                ShareConsumer.connect(connect.connection(), name, subscription)) {
             SharePrintLoop loop =
                     new SharePrintLoop(
                             consumer, printer, OutputPipe.stdout(), decoder, this::notice);
             try (ProcessEnd.Watch _ = ProcessEnd.onSignal(PATIENCE_OF_SHARE_GROUP, loop::stop)) {
-                chooseShareStart(name);
+                chooseShareStart(name, subscription);
                 loop.run(max.orElse(Long.MAX_VALUE));
             }
         }
     }
 
-    private void chooseShareStart(String name) {
-        if (start.chosen().isEmpty() && Terminal.is(Terminal.Stream.ERR)) {
-            noticeSkippedRecords(name);
+    private void chooseShareStart(String name, Subscription subscription) {
+        if (start.chosen().isEmpty()
+                && (subscription.isPattern() || Terminal.is(Terminal.Stream.ERR))) {
+            noticeSkippedRecords(name, subscription);
         } else if (start.chosen().orElse(null) instanceof StartAt.Beginning) {
-            ShareStart.atBeginning(admin(), name, topic.name());
+            ShareStart.atBeginning(admin(), name, subscription);
         }
     }
 
-    private void noticeSkippedRecords(String name) {
+    private void noticeSkippedRecords(String name, Subscription subscription) {
         try {
-            if (ShareStart.isAtEnd(admin(), name, topic.name())) {
+            if (ShareStart.isAtEnd(admin(), name, subscription)) {
                 notice(
                         ("share group %s starts at the end of %s and gets only new records. To include older records,"
-                                        + " start a new group with --from-beginning, or rewind this one with 'kafka-share-groups --reset-offsets'.")
-                                .formatted(name, topic.name()));
+                                        + " start a new group with --from-beginning, or rewind this one with 'mlog group seek'.")
+                                .formatted(
+                                        name,
+                                        subscription.isPattern() || topics.names().size() > 1
+                                                ? "each topic that it has not read before,"
+                                                : subscription));
             }
         } catch (MlogException e) {
             // Reading needs no permission for the group's configs, so the hint must not need it
@@ -191,8 +247,11 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         spec.commandLine().getErr().flush();
     }
 
-    private void consume(RecordPrinter printer, RecordDecoder decoder) throws IOException {
-        try (ConsumerClient consumer = ConsumerClient.connect(config(), flushing(printer))) {
+    private void consume(Subscription subscription, RecordPrinter printer, RecordDecoder decoder)
+            throws IOException {
+        ConsumerConfig config = config(subscription);
+        checkMatches(subscription);
+        try (ConsumerClient consumer = ConsumerClient.connect(config, flushing(printer))) {
             PrintLoop loop =
                     new PrintLoop(
                             consumer,
@@ -217,7 +276,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         RecordDecoder.Mode unasked =
                 !raw && decodesByDefault() ? RecordDecoder.Mode.AUTOMATIC : RecordDecoder.Mode.OFF;
         return new RecordDecoder(
-                records -> admin().schemas().decode(topic.name(), records),
+                (topic, records) -> admin().schemas().decode(topic, records),
                 decode ? RecordDecoder.Mode.REQUIRED : unasked,
                 format.map(FieldFormat::hasKey).orElse(output.equals(Optional.of(Output.JSON))),
                 new DecodeNotices(spec.commandLine().getErr()),
@@ -302,7 +361,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                 .filter(at -> !(at instanceof StartAt.Beginning || at instanceof StartAt.End))
                 .isPresent()) {
             throw wrong(
-                    "--share-group cannot be combined with an offset or a time: move the group with 'kafka-share-groups --reset-offsets'");
+                    "--share-group cannot be combined with an offset or a time: move the group with 'mlog group seek'");
         }
         if (untilEnd) {
             throw wrong(
@@ -314,8 +373,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         }
     }
 
-    private ConsumerConfig config() {
-        String topicName = topic.name();
+    private ConsumerConfig config(Subscription subscription) {
         if (group.isPresent() && id.isPresent()) {
             throw wrong(
                     "--id and --group cannot be combined: --id reads all partitions, --group shares them with the other members of the group");
@@ -333,10 +391,13 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             ConsumerConfig.Builder config =
                     ConsumerConfig.builder()
                             .connection(connect.connection())
-                            .topic(topicName)
+                            .subscription(subscription)
                             .allowFollower(true)
                             .uncommitted(uncommitted)
                             .partitions(partitions.toArray(Integer[]::new));
+            if (subscription.isPattern()) {
+                config.partitionRefresh(PATTERN_REFRESH);
+            }
             id.ifPresent(config::id);
             group.ifPresent(config::group);
             position.ifPresent(config::start);

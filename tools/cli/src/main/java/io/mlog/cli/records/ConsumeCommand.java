@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "consume",
         description = {
-            "Print the records of a topic.",
+            "Print the records of one or more topics.",
             "The command starts at the beginning of the topic and waits for new records until you"
                     + " press Ctrl-C. With --group or --id it resumes at the committed offsets, and"
                     + " commits the printed records every second and when it ends. Records that"
@@ -21,7 +21,8 @@ import picocli.CommandLine.Command;
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog consume orders",
-            "  mlog consume orders --group billing",
+            "  mlog consume orders payments --group billing",
+            "  mlog consume --pattern 'orders-.*' --format '%%t: %%s\\n'",
             "  mlog consume jobs --share-group workers --from-beginning --max 1",
             "  mlog consume orders --new --format '%%p %%o %%k: %%s\\n'",
             "  mlog consume orders --at -15m --output json",

@@ -140,8 +140,10 @@ final class PrintLoop {
     private void begin() {
         if (!begun) {
             begun = true;
-            uncommitted = task.place() == Place.MOVED;
+
             ends = task.ends().map(ask -> ask.apply(consumer.positions().keySet()));
+            // If the lookup fails, the polled records are not printed and must not be committed.
+            uncommitted = task.place() == Place.MOVED;
         }
     }
 

@@ -7,12 +7,13 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class RecordDecoder {
     /** A failed request has used up its timeout, which every batch would otherwise wait for. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Function<List<FetchedRecord>, List<DecodedRecord>> broker;
+    private final BiFunction<String, List<FetchedRecord>, List<DecodedRecord>> broker;
     private final Mode mode;
     private final boolean keys;
     private final DecodeNotices notices;
@@ -43,11 +44,11 @@ final class RecordDecoder {
     }
 
     /**
-     * @param broker returns one result for each record
+     * @param broker returns one result for each record of a topic
      * @param keys whether keys are printed
      */
     RecordDecoder(
-            Function<List<FetchedRecord>, List<DecodedRecord>> broker,
+            BiFunction<String, List<FetchedRecord>, List<DecodedRecord>> broker,
             Mode mode,
             boolean keys,
             DecodeNotices notices,
@@ -64,7 +65,18 @@ final class RecordDecoder {
         if (mode == Mode.OFF) {
             return Collections.nCopies(records.size(), DecodedRecord.NONE);
         }
-        List<DecodedRecord> decoded = ask(records.stream().map(this::printedParts).toList());
+        List<DecodedRecord> decoded = new ArrayList<>();
+        while (decoded.size() < records.size()) {
+            List<ConsumedRecord> rest = records.subList(decoded.size(), records.size());
+            String topic = rest.getFirst().partition().topic();
+            decoded.addAll(
+                    ask(
+                            topic,
+                            rest.stream()
+                                    .takeWhile(record -> record.partition().topic().equals(topic))
+                                    .map(this::printedParts)
+                                    .toList()));
+        }
         for (int i = 0; i < records.size(); i++) {
             notices.check(records.get(i).partition(), records.get(i).offset(), decoded.get(i));
         }
@@ -76,10 +88,10 @@ final class RecordDecoder {
         return mode == Mode.REQUIRED && failure.isPresent();
     }
 
-    private List<DecodedRecord> ask(List<FetchedRecord> records) {
+    private List<DecodedRecord> ask(String topic, List<FetchedRecord> records) {
         if (records.stream().anyMatch(DecodedRecord::mayHaveSchema) && !isPaused()) {
             try {
-                List<DecodedRecord> decoded = broker.apply(records);
+                List<DecodedRecord> decoded = broker.apply(topic, records);
                 decoded.forEach(Unavailable::check);
                 return decoded;
             } catch (MlogException e) {

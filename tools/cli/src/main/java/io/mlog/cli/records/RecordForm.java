@@ -23,6 +23,11 @@ interface RecordForm {
 
     /** The value, or an object of everything; each on a line. */
     static RecordForm of(Output output) {
+        return of(output, false);
+    }
+
+    /** Like {@link #of(Output)}, optionally with the topic in each object. */
+    static RecordForm of(Output output, boolean withTopic) {
         return switch (output) {
             case PLAIN ->
                     (record, decoded, out) -> {
@@ -35,7 +40,7 @@ interface RecordForm {
             case JSON ->
                     (record, decoded, out) -> {
                         byte[] line =
-                                RecordPrinter.json(record, decoded)
+                                RecordPrinter.json(record, decoded, withTopic)
                                         .getBytes(StandardCharsets.UTF_8);
                         out.write(line, 0, line.length);
                         out.write('\n');

@@ -79,8 +79,18 @@ final class RecordPrinter {
     }
 
     static String json(ConsumedRecord record, DecodedRecord decoded) {
+        return json(record, decoded, false);
+    }
+
+    static String json(ConsumedRecord record, DecodedRecord decoded, boolean withTopic) {
         StringBuilder line = new StringBuilder(200);
-        line.append("{\"partition\":").append(record.partition().partition());
+        line.append('{');
+        if (withTopic) {
+            line.append("\"topic\":");
+            JsonText.appendText(line, record.partition().topic());
+            line.append(',');
+        }
+        line.append("\"partition\":").append(record.partition().partition());
         line.append(",\"offset\":").append(record.offset());
         line.append(",\"timestampMs\":").append(record.timestampMs()).append(',');
         appendBytes(line, "key", record.key());

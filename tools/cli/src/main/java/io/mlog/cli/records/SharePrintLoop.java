@@ -237,6 +237,8 @@ final class SharePrintLoop {
                             "the output is slow, and records may be delivered again: "
                                     + e.reason());
                 } else if (e.code() != ErrorCode.INVALID_RECORD_STATE
+                        && e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                        && e.code() != ErrorCode.UNKNOWN_TOPIC_ID
                         && e.code() != ErrorCode.POLICY_VIOLATION) {
                     throw e;
                 }

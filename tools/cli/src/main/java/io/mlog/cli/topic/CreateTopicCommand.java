@@ -5,6 +5,7 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicName;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.services.text.Unit;
 import java.util.LinkedHashMap;
@@ -18,14 +19,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Creates a topic; it accepts records when the command ends, unless its logs take over 20 s. */
+/** Creates topics. Each accepts records when the command ends, unless its logs take over 20 s. */
 @Command(
         name = "create",
-        description = "Create a topic.",
+        description = "Create one or more topics.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog topic create orders",
+            "  mlog topic create orders payments",
             "  mlog topic create orders --partitions 6 --replication-factor 3 --if-not-exists",
             "  mlog topic create orders --config retention.ms=7d"
         })
@@ -33,7 +34,7 @@ final class CreateTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
-    @Mixin private TopicOption topic = new TopicOption();
+    @Mixin private TopicsOption topics = new TopicsOption();
 
     @Option(
             names = {"-r", "--replication-factor", "--replicas"},
@@ -62,8 +63,15 @@ final class CreateTopicCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String name = topic.name();
+        // An invalid name is often a misplaced argument, such as a second config.
+        topics.names().forEach(TopicName::check);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            return topics.forEach(name -> create(admin, name));
+        }
+    }
+
+    private void create(AdminClient admin, String name) {
+        try {
             CreateTopic.Response created =
                     admin.createTopic(
                             new CreateTopic.Request(
@@ -86,7 +94,6 @@ final class CreateTopicCommand implements Callable<Integer> {
             }
             output.tell("topic " + name + " already exists", "topic", name, "created", false);
         }
-        return 0;
     }
 
     static OptionalInt number(Optional<Integer> value) {

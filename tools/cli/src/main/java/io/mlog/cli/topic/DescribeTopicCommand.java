@@ -12,11 +12,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Describes a topic. */
+/** Describes topics. */
 @Command(
         name = "describe",
         description = {
-            "Show the partitions and changed configs of a topic.",
+            "Show the partitions and changed configs of topics.",
             "Offsets and sizes are those of the leader. FOLLOWER LAG is the number of"
                     + " records that each follower is behind. STATE includes the last stable"
                     + " offset while an open transaction holds it back."
@@ -25,19 +25,19 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog topic describe orders",
-            "  mlog topic describe orders --all",
+            "  mlog topic describe orders payments --all",
             "  mlog topic describe orders --output json"
         })
 final class DescribeTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private TopicOption topic = new TopicOption();
+    @Mixin private TopicsOption topics = new TopicsOption();
 
     @Option(
             names = "--output",
             paramLabel = "plain|json",
             description =
-                    "Output format (default: plain). json prints one object, which always"
+                    "Output format (default: plain). json prints one object per topic, which always"
                             + " includes all configs.")
     private Output output = Output.PLAIN;
 
@@ -48,17 +48,19 @@ final class DescribeTopicCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String name = topic.name();
-        DescribeTopic.Response description;
+        String first = topics.names().getFirst();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            description = admin.describeTopicByLeaders(name);
+            return topics.forEach(
+                    name -> print(admin.describeTopicByLeaders(name), name.equals(first)));
         }
+    }
+
+    private void print(DescribeTopic.Response description, boolean first) {
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
-            case PLAIN -> out.print(TopicText.describe(description, all));
+            case PLAIN -> out.print((first ? "" : "\n") + TopicText.describe(description, all));
             case JSON -> out.println(TopicJson.of(description));
         }
         out.flush();
-        return 0;
     }
 }

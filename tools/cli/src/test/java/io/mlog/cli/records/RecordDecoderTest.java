@@ -95,7 +95,7 @@ class RecordDecoderTest {
 
     private RecordDecoder decoder(Mode mode, Function<FetchedRecord, DecodedRecord> broker) {
         return new RecordDecoder(
-                records -> {
+                (_, records) -> {
                     requests.add(records);
                     return records.stream().map(broker).toList();
                 },
