@@ -16,7 +16,7 @@ enum Route {
     COMMIT("POST", "/v1/groups/{group}/offsets", ""),
     RECEIVE("POST", "/v1/groups/{group}/topics/{topic}/receive", "limit wait worker from decode"),
     ACCEPT("POST", "/v1/groups/{group}/topics/{topic}/accept", "receipt"),
-    RELEASE("POST", "/v1/groups/{group}/topics/{topic}/release", "receipt delay"),
+    RELEASE("POST", "/v1/groups/{group}/topics/{topic}/release", "delay receipt"),
     REJECT("POST", "/v1/groups/{group}/topics/{topic}/reject", "receipt"),
     RENEW("POST", "/v1/groups/{group}/topics/{topic}/renew", "receipt"),
     TOPICS("GET", "/v1/topics", ""),
