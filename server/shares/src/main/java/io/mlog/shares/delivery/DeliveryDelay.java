@@ -115,11 +115,11 @@ final class DeliveryDelay {
             return;
         } else {
             while (sightings.size() > 1 && hasPassed(sightings.get(1))) {
-                sightings.removeFirst();
+                sightings.remove(0);
             }
             if (sightings.size() == MAX_SIGHTINGS
                     || nowMs - sightings.getLast().fromMs < settings.deliveryDelayMs() / STEPS) {
-                fromMs = sightings.removeLast().fromMs;
+                fromMs = sightings.remove(sightings.size() - 1).fromMs;
             }
         }
         sightings.add(new Sighting(endOffset, fromMs, nowMs));
