@@ -67,7 +67,7 @@ class GuessedCommandsTest {
             mlog => Usage: mlog COMMAND
             mlog tpoic list => Did you mean 'mlog topic'?
             mlog -b $B topic craete orders => Did you mean 'mlog topic create'?
-            mlog create topic orders => Did you mean 'mlog topic create' or 'mlog link create'?
+            mlog create topic orders => Did you mean 'mlog topic create' or 'mlog queue create' or 'mlog link create'?
             mlog pub orders hello => Did you mean 'mlog produce'?
             mlog cluster info => Did you mean 'mlog cluster'?
             mlog group reset-offsets readers => Did you mean 'mlog group seek'?

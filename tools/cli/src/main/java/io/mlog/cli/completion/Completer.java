@@ -185,7 +185,7 @@ public final class Completer {
         }
         return Optional.of(
                 switch (label) {
-                    case "TOPIC", "QUEUE" -> LiveNames.topics(connection);
+                    case "TOPIC" -> LiveNames.topics(connection);
                     case "GROUP" -> LiveNames.groups(connection);
                     case "CONTEXT" -> LiveNames.contexts();
                     default ->
