@@ -43,7 +43,7 @@ class InspectorTest {
     @Test
     void aSearchAsksAgainForAPartitionWhoseLeaderHasJustChanged() {
         Search.Span rest = new Search.Span(0, 0, 4, OptionalLong.of(1));
-        answer(request ->
+        answer(_ ->
                 broker.received(Search.Request.class).size() == 1
                         ? NOT_LED
                         : new Search.Response(List.of(), List.of(rest)));
@@ -56,7 +56,7 @@ class InspectorTest {
 
     @Test
     void aSearchNamesThePartitionThatNobodyLeadsAndEnds() {
-        answer(request -> NOT_LED);
+        answer(_ -> NOT_LED);
 
         SearchProgress search = step();
 
@@ -66,14 +66,12 @@ class InspectorTest {
 
     @Test
     void aSurveyWithoutItsGroupsDoesNotSayThatAllIsWell() {
-        answer(request -> {
-            if (request instanceof DescribeLoad.Request) {
-                return new DescribeLoad.Response(List.of());
-            }
-            return request instanceof ListFindings.Request
-                    ? new ListFindings.Response(List.of(), List.of())
-                    : ErrorResponse.of(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "loading");
-        });
+        answer(request ->
+                switch (request) {
+                    case DescribeLoad.Request _ -> new DescribeLoad.Response(List.of());
+                    case ListFindings.Request _ -> new ListFindings.Response(List.of(), List.of());
+                    default -> ErrorResponse.of(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "loading");
+                });
 
         assertThat(admin.inspect().survey().findings())
                 .extracting(Finding::cause)
