@@ -1,11 +1,14 @@
 package io.mlog.client;
 
+import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.RecordFilter;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -35,7 +39,7 @@ public final class Replay {
     private final AdminClient admin;
     private final String group;
     private final String deadLetterTopic;
-    private final Predicate<DeadLetter> selected;
+    private final Predicate<DeadLetterRecord> selected;
     private final ReplaySender sender;
 
     /** What a step does with the selected dead letters. */
@@ -52,7 +56,7 @@ public final class Replay {
     public record Range(int partition, long from, long to) {}
 
     /** A record in a partition of the dead-letter topic. */
-    public record Letter(int partition, FetchedRecord record) {}
+    public record Entry(int partition, FetchedRecord record) {}
 
     /** Dead letters that stay pending for one reason, with the location of the first. */
     public record Problem(String reason, long count, int partition, long offset) {
@@ -75,7 +79,7 @@ public final class Replay {
             Map<String, Long> topics,
             long withoutHeaders,
             List<Problem> problems,
-            List<Letter> sample,
+            List<Entry> sample,
             List<Range> rest) {}
 
     /**
@@ -125,13 +129,17 @@ public final class Replay {
         List<Range> ranges = new ArrayList<>();
         for (DescribeTopic.Partition each : admin.describeTopic(deadLetterTopic).partitions()) {
             TopicPartition partition = new TopicPartition(deadLetterTopic, each.partition());
-            ranges.add(
-                    new Range(
-                            each.partition(),
-                            0,
-                            admin.listOffset(partition, new ListOffsets.At.Latest())
-                                    .offset()
-                                    .orElse(0)));
+            String progress = group + ShareProgress.REPLAY_GROUP_SUFFIX;
+            long committed = admin.committedOffset(progress, partition).orElse(0);
+            long end = admin.listOffset(partition, new ListOffsets.At.Latest()).offset().orElse(0);
+            if (committed > end) {
+                throw new MlogException(
+                        ErrorCode.OFFSET_OUT_OF_RANGE,
+                        ("%s ends at offset %s, but was replayed up to %s, so new dead letters"
+                                        + " would be missed: reset the group '%s' with mlog group seek")
+                                .formatted(partition, end, committed, progress));
+            }
+            ranges.add(new Range(each.partition(), 0, end));
         }
         return ranges;
     }
@@ -149,15 +157,12 @@ public final class Replay {
 
     /** Describes what else a replay to a topic affects, in sentences to show before the replay. */
     public List<String> sideEffects(String topic) {
-        List<String> others =
-                admin.inspect().estimateLags(Optional.of(topic), false).stream()
-                        .map(each -> each.group().group())
-                        .filter(name -> !name.equals(group))
-                        .toList();
+        Set<String> others = readers(topic);
+        others.remove(group);
         List<String> effects = new ArrayList<>();
         effects.add(
                 others.isEmpty()
-                        ? "No other group that you can see has offsets in %s.".formatted(topic)
+                        ? "No other group that you can see reads %s.".formatted(topic)
                         : "Other groups that read %s will also receive the records again: %s."
                                 .formatted(topic, String.join(", ", others)));
         if (admin.describeTopic(topic).configs().stream()
@@ -169,5 +174,37 @@ public final class Replay {
                             .formatted(topic));
         }
         return effects;
+    }
+
+    /**
+     * The groups that have offsets in the topic, or a member that is assigned a partition of it.
+     */
+    private Set<String> readers(String topic) {
+        Set<String> readers = new TreeSet<>();
+        admin.inspect()
+                .estimateLags(Optional.of(topic), false)
+                .forEach(each -> readers.add(each.group().group()));
+        ClusterCaller caller = admin.records().caller();
+        for (ListGroups.Group listed : admin.listGroups()) {
+            String name = listed.group();
+            if (!listed.state().equals("Empty")
+                    && !readers.contains(name)
+                    && caller.await(
+                            caller.coordinator(
+                                            name,
+                                            new DescribeGroup.Request(name),
+                                            caller.requestDeadline())
+                                    .handle((described, failure) ->
+                                            failure == null && isAssigned(described, topic)))) {
+                readers.add(name);
+            }
+        }
+        return readers;
+    }
+
+    private static boolean isAssigned(DescribeGroup.Response group, String topic) {
+        return group.members().stream()
+                .flatMap(member -> member.assigned().stream())
+                .anyMatch(partition -> partition.topic().equals(topic));
     }
 }

@@ -51,7 +51,7 @@ final class ReplaySender {
     }
 
     /** Empty if the dead letter cannot be replayed; {@code problem} then gets the reason. */
-    Optional<Job> prepare(DeadLetter letter, Consumer<String> problem) {
+    Optional<Job> prepare(DeadLetterRecord letter, Consumer<String> problem) {
         String name = letter.origin().topic();
         if (!allowedTopics.contains(name)) {
             problem.accept(
@@ -112,7 +112,7 @@ final class ReplaySender {
         }
     }
 
-    private Optional<FetchedRecord> original(DeadLetter letter) {
+    private Optional<FetchedRecord> original(DeadLetterRecord letter) {
         try {
             return caller.await(
                             admin.records().fetchOmitted(letter.origin(), letter.originOffset()))

@@ -31,21 +31,21 @@ final class ReplayStep {
 
     private final AdminClient admin;
     private final String group;
-    private final Predicate<DeadLetter> selected;
+    private final Predicate<DeadLetterRecord> selected;
     private final ReplaySender sender;
     private final ReplayGroup progress;
     private final Replay.Action action;
     private final Deadline deadline;
     private final Map<String, Long> topics = new TreeMap<>();
     private final Map<String, Replay.Problem> problems = new LinkedHashMap<>();
-    private final List<Replay.Letter> sample = new ArrayList<>();
+    private final List<Replay.Entry> sample = new ArrayList<>();
     private long withoutHeaders;
     private long readBytes;
 
     ReplayStep(
             AdminClient admin,
             String group,
-            Predicate<DeadLetter> selected,
+            Predicate<DeadLetterRecord> selected,
             ReplaySender sender,
             ReplayGroup progress,
             Replay.Action action) {
@@ -139,7 +139,7 @@ final class ReplayStep {
                 long offset = record.offset();
                 readBytes += sizeOf(new NewRecord(record.key(), record.value(), record.headers()));
                 if (offset < end && done.nextPending(offset) == offset) {
-                    DeadLetter.of(record)
+                    DeadLetterRecord.of(record)
                             .filter(letter -> letter.group().equals(group))
                             .ifPresent(this::add);
                     if (isOver()) {
@@ -149,7 +149,7 @@ final class ReplayStep {
             }
         }
 
-        private void add(DeadLetter letter) {
+        private void add(DeadLetterRecord letter) {
             long offset = letter.record().offset();
             pending.add(offset);
             if (!selected.test(letter)) {
@@ -165,7 +165,7 @@ final class ReplayStep {
                         jobs.add(job);
                         readBytes += sizeOf(job.record());
                         if (action == Replay.Action.PREVIEW && sample.size() < SAMPLE_RECORDS) {
-                            sample.add(new Replay.Letter(partition.partition(), letter.record()));
+                            sample.add(new Replay.Entry(partition.partition(), letter.record()));
                         }
                     });
         }

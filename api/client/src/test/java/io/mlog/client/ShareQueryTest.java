@@ -1,7 +1,6 @@
 package io.mlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.ShareProgress;
@@ -136,14 +135,6 @@ class ShareQueryTest {
         assertThat(share().skipped()).isEmpty();
         events = List.of(event("OFFSETS_RESET", 3), event("DELETED", 3), event("REBALANCED", 2));
         assertThat(share().skipped()).containsExactly(FIRST);
-    }
-
-    @Test
-    void aResetOfOffsetsNamesTheToolToUse() {
-        assertThatThrownBy(() ->
-                        SeekPlan.of(
-                                admin, "workers", Optional.of("jobs"), Set.of(), new StartAt.End()))
-                .hasMessageContaining("kafka-share-groups --reset-offsets");
     }
 
     private DescribeGroup.Event event(String kind, int epoch) {

@@ -18,7 +18,7 @@ final class ReplayViews {
 
     record Start(String topic, List<Replay.Range> ranges) {}
 
-    record Letter(
+    record Entry(
             int partition,
             long offset,
             long timestampMs,
@@ -29,7 +29,7 @@ final class ReplayViews {
             Map<String, Long> topics,
             long withoutHeaders,
             List<Replay.Problem> problems,
-            List<Letter> sample,
+            List<Entry> sample,
             List<Replay.Range> rest) {}
 
     static Start start(Visit visit, Query query) {
@@ -85,9 +85,9 @@ final class ReplayViews {
                 Query.parse("to", words[2], Long.MAX_VALUE));
     }
 
-    private static Letter letter(Replay.Letter letter) {
+    private static Entry letter(Replay.Entry letter) {
         FetchedRecord record = letter.record();
-        return new Letter(
+        return new Entry(
                 letter.partition(),
                 record.offset(),
                 record.timestampMs(),

@@ -19,6 +19,7 @@ import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.systemtests.console.Browser;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import java.math.BigInteger;
@@ -100,8 +101,24 @@ final class QueueCommandsTest {
         admin.deleteRecords(new TopicPartition("whole", 0), 2);
         admin.commitOffset("audit", new TopicPartition("whole", 0), 2);
 
-        assertThat(mlog("queue replay whole --dry-run").ok().out())
-                .contains("will also receive the records again: audit.");
+        try (var live =
+                KafkaClients.consumer(
+                        broker.address(),
+                        Map.of(
+                                "group.id",
+                                "live",
+                                "group.protocol",
+                                "consumer",
+                                "enable.auto.commit",
+                                false))) {
+            live.subscribe(List.of("whole"));
+            Await.eventually(() ->
+                    live.poll(Duration.ofMillis(100)).isEmpty() && !live.assignment().isEmpty());
+            assertThat(mlog("queue replay whole --dry-run").ok().out())
+                    .contains("will also receive the records again: audit, live.");
+            assertThat(mlog("group delete-offsets live --topic whole").err())
+                    .contains("is subscribed to whole");
+        }
         assertThat(records("whole")).isEmpty();
         mlog("queue replay whole --yes").ok();
 
@@ -297,6 +314,14 @@ final class QueueCommandsTest {
         assertThat(values("web"))
                 .containsExactly("first", markup, "third", "third", markup, "first");
         assertThat(reject(markup, "web", 1)).containsExactly("first");
+    }
+
+    @Test
+    void progressBeyondTheEndOfTheDeadLetterTopicIsAnError() throws Exception {
+        queueWithLetters("truncated", 1);
+        admin.commitOffset("truncated.dlq-replay", new TopicPartition("dlq.truncated", 0), 5);
+
+        assertThat(mlog("queue replay truncated --yes").err()).contains("was replayed up to 5");
     }
 
     private static List<String> queueWithLetters(String name, int count) throws Exception {

@@ -72,6 +72,7 @@ final class QueueStoryTest {
 
                 for (Queue queue : queues) {
                     queue.await("a failed job", () -> queue.failures.get() > GOOD_JOBS.size());
+                    queue.await("a job in backoff", () -> queue.isBackingOff(admin));
                 }
                 cluster.node(VICTIM).kill9();
                 for (Queue queue : queues) {
@@ -219,6 +220,12 @@ final class QueueStoryTest {
                             each.leaderNodeId()
                                     .filter(id -> !id.equals("node-" + VICTIM))
                                     .isPresent());
+        }
+
+        boolean isBackingOff(AdminClient admin) {
+            return admin.inspect().lag(name).share().orElseThrow().partitions().stream()
+                    .flatMap(each -> each.deliveries().stream())
+                    .anyMatch(deliveries -> deliveries.inBackoff() > 0);
         }
 
         boolean isEmpty(AdminClient admin) {

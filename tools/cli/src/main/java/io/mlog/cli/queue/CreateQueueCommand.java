@@ -94,7 +94,7 @@ final class CreateQueueCommand implements Callable<Integer> {
             names = "--max-deliveries",
             paramLabel = "N",
             description =
-                    "Failed deliveries after which a record becomes a dead letter (default: 10).")
+                    "Failed deliveries after which a record becomes a dead letter (2 to 25, default: 10).")
     private Optional<Integer> maxDeliveries = Optional.empty();
 
     @Option(

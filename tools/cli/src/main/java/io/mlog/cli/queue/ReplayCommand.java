@@ -256,7 +256,7 @@ final class ReplayCommand implements Callable<Integer> {
         }
         if (!plan.sample.isEmpty()) {
             Table table = new Table("PARTITION", "OFFSET", "FAILED AT", "KEY", "VALUE");
-            for (Replay.Letter letter : plan.sample) {
+            for (Replay.Entry letter : plan.sample) {
                 FetchedRecord record = letter.record();
                 table.row(
                         letter.partition(),

@@ -13,7 +13,7 @@ final class ReplayTotals {
 
     final Map<String, Long> topics = new TreeMap<>();
     final Map<String, Replay.Problem> problems = new LinkedHashMap<>();
-    final List<Replay.Letter> sample = new ArrayList<>();
+    final List<Replay.Entry> sample = new ArrayList<>();
     long withoutHeaders;
     long failed;
 

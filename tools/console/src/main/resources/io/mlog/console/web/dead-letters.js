@@ -49,12 +49,12 @@ function Selection({ plan, chosen, onChange }) {
         checked=${chosen.includes(letter)} onChange=${() => toggle(letter)} />`, '', false],
     ['Offset', letter => html`<a href=${recordUrl(plan.topic, letter)}>${letter.offset}</a>`, 'number', false],
     ['Failed at', letter => second(letter.timestampMs), 'wide', false],
-    ['Key', letter => shown(letter.key), '', false],
-    ['Value', letter => shown(letter.value), '', false],
+    ['Key', letter => shown(letter.key), 'clipped', false],
+    ['Value', letter => shown(letter.value), 'clipped', false],
   ];
   const more = sum(plan.topics) - plan.sample.length;
   return html`
-    <${Table} label="Pending dead letters" columns=${columns} rows=${plan.sample} />
+    <div class="letters"><${Table} label="Pending dead letters" columns=${columns} rows=${plan.sample} /></div>
     ${more > 0 && html`<p class="quiet">and ${plural(more, 'more dead letter')}</p>`}`;
 }
 

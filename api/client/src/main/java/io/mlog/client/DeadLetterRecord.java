@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param headers the original record's headers; empty if the broker did not copy them
  */
-record DeadLetter(
+record DeadLetterRecord(
         FetchedRecord record,
         String group,
         TopicPartition origin,
@@ -27,7 +27,7 @@ record DeadLetter(
     private static final Pattern TOPIC = Pattern.compile("[\\w.-]{1,249}");
 
     /** Empty for a record without valid dead-letter headers. */
-    static Optional<DeadLetter> of(FetchedRecord record) {
+    static Optional<DeadLetterRecord> of(FetchedRecord record) {
         Map<String, String> last = new HashMap<>();
         for (RecordHeader header : record.headers()) {
             if (header.key().startsWith(PREFIX) && header.value() != null) {
@@ -43,7 +43,7 @@ record DeadLetter(
         }
         int copied = (int) number(last.get("header.count"), record.headers().size());
         return Optional.of(
-                new DeadLetter(
+                new DeadLetterRecord(
                         record,
                         group,
                         new TopicPartition(topic, (int) partition),
