@@ -37,7 +37,7 @@ export async function caret(page, label, index) {
 
 /** Saves the command that the open dialog shows, or else the page. */
 export async function saveCommand(page, file) {
-  await writeFile(file, await (await top(page)).locator('.shell').textContent());
+  await writeFile(file, await (await top(page)).locator('.shell:not(.finding *)').textContent());
 }
 
 export async function download(page, text, file) {
@@ -145,15 +145,14 @@ export async function chartHad(page, title, pattern) {
   assert.fail(`${title} never had ${pattern}`);
 }
 
-/** The line of the only disk is drawn at the height that its percentage has on an axis from 0 to 100. */
+/** The line of the first disk is drawn at the height that its percentage has on an axis from 0 to 100. */
 export async function diskIsDrawnToScale(page) {
-  await chartShows(page, 'Disk use', '\\d %');
   await chart(page, 'Disk use').getByRole('slider').press('End');
-  const box = selector => chart(page, 'Disk use').locator(selector).boundingBox();
-  await chart(page, 'Disk use').locator('.u-cursor-pt').waitFor();
+  const box = selector => chart(page, 'Disk use').locator(selector).first().boundingBox();
+  await chart(page, 'Disk use').locator('.u-cursor-pt').first().waitFor();
   const [plot, point] = [await box('.u-over'), await box('.u-cursor-pt')];
   const drawn = 100 * (1 - (point.y + point.height / 2 - plot.y) / plot.height);
-  const stated = parseInt(await chart(page, 'Disk use').locator('li strong').textContent(), 10);
+  const stated = parseInt(await chart(page, 'Disk use').locator('li strong').first().textContent(), 10);
   assert.ok(Math.abs(drawn - stated) < 3, `${stated} % is drawn at ${drawn} %`);
 }
 

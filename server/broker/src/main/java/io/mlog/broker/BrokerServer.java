@@ -19,6 +19,7 @@ import io.mlog.broker.security.Security;
 import io.mlog.config.BoundListener;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.LiveConfig;
+import io.mlog.config.SchemaSettings;
 import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
@@ -353,7 +354,11 @@ public final class BrokerServer implements AutoCloseable {
                 ClusterRoutes.network(clientAddress(), siteServices(), peers),
                 memory,
                 workers,
-                Objects.requireNonNull(running.get()).timer());
+                Objects.requireNonNull(running.get()).timer(),
+                () ->
+                        SchemaSettings.topicInUse(live.now().settings())
+                                .flatMap(siteServices().topics().metadata()::topic)
+                                .isPresent());
     }
 
     private HttpSite.Services siteServices() {

@@ -1,5 +1,6 @@
 package io.mlog.console;
 
+import io.mlog.client.Schemas;
 import io.mlog.console.registry.ValueEncoder;
 import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
@@ -73,30 +74,43 @@ final class Commands {
                 RecordLine.read(Bytes.of(body))
                         .orElseThrow(() -> Query.refusal("the request body contains no record"));
         int partitions = visit.admin().describeTopic(topic).partitions().size();
-        Bytes key = line.record().key();
+        NewRecord record = encoded(visit, query, line.record());
+        Bytes key = record.key();
         int partition =
                 line.partition()
                         .orElse(
                                 key == null
                                         ? ThreadLocalRandom.current().nextInt(partitions)
                                         : KeyHash.partition(key.toByteArray(), partitions));
-        NewRecord record =
-                query.optional("schema").isPresent()
-                        ? encoded(visit, query, line.record())
-                        : line.record();
         return visit.admin().produce(new TopicPartition(topic, partition), record);
     }
 
-    private static NewRecord encoded(Visit visit, Query query, NewRecord record) {
-        ValueEncoder.Result result =
-                new ValueEncoder(
-                                visit.admin().schemas(),
-                                query.text("topic"),
-                                query.numberOrLatest("schema"),
-                                query.optional("message"))
-                        .encode(List.of(record));
+    private static NewRecord encoded(Visit visit, Query query, NewRecord typed) {
+        Schemas schemas = visit.admin().schemas();
+        String topic = query.text("topic");
+        NewRecord record = typed;
+        if (query.flag("key-schema")) {
+            var keys =
+                    ValueEncoder.ofKeys(
+                            schemas, topic, query.numberOrLatest("key-schema"), Optional.empty());
+            record = encoded(keys, record, "");
+        }
+        if (query.flag("schema")) {
+            var values =
+                    new ValueEncoder(
+                            schemas,
+                            topic,
+                            query.numberOrLatest("schema"),
+                            query.optional("message"));
+            record = encoded(values, record, "the value does not match the schema: ");
+        }
+        return record;
+    }
+
+    private static NewRecord encoded(ValueEncoder encoder, NewRecord record, String errorPrefix) {
+        ValueEncoder.Result result = encoder.encode(List.of(record));
         if (result.problem().isPresent()) {
-            throw Query.refusal("the value does not match the schema: " + result.problem().get());
+            throw Query.refusal(errorPrefix + result.problem().get());
         }
         return result.records().getFirst();
     }

@@ -257,8 +257,10 @@ public final class Console implements Pages, AutoCloseable {
             return Response.text(503, "the client has disconnected");
         }
         account.take((long) PARSED_FACTOR * request.body().remaining());
-        if (route.kind == Kind.COMMAND && new Query(request).flag("schema")) {
-            account.take(ENCODED_BYTES);
+        for (String encoding : List.of("schema", "key-schema")) {
+            if (route.kind == Kind.COMMAND && new Query(request).flag(encoding)) {
+                account.take(ENCODED_BYTES);
+            }
         }
         Object result =
                 clients.with(
@@ -272,11 +274,7 @@ public final class Console implements Pages, AutoCloseable {
                                     admin ->
                                             act(
                                                     route,
-                                                    new Visit(
-                                                            visitor,
-                                                            admin,
-                                                            account,
-                                                            clients.network()),
+                                                    new Visit(visitor, admin, account, clients),
                                                     new Query(request)));
                         });
         if (route.kind != Kind.COMMAND && !request.client().isAuthenticated().getAsBoolean()) {

@@ -51,7 +51,7 @@ final class SchemaViews {
 
     record Subject(List<Integer> versions, int version, Registry.Level level, Shown schema) {}
 
-    record OfTopic(Optional<SubjectVersion.Summary> value) {}
+    record OfTopic(Optional<SubjectVersion.Summary> key, Optional<SubjectVersion.Summary> value) {}
 
     record Sample(Optional<String> json) {}
 
@@ -104,12 +104,16 @@ final class SchemaViews {
                 schema);
     }
 
-    /** The latest version of the subject for a topic's values, if there is one. */
+    /** The latest schemas of a topic's keys and values. An unused registry is not started. */
     static OfTopic ofTopic(Visit visit, Query query) {
+        String topic = query.text("topic");
+        if (!visit.mayHaveSchemas()) {
+            return new OfTopic(Optional.empty(), Optional.empty());
+        }
+        Registry registry = registry(visit);
         return new OfTopic(
-                registry(visit)
-                        .latest(query.text("topic") + "-value")
-                        .map(SubjectVersion::summary));
+                registry.latest(topic + "-key").map(SubjectVersion::summary),
+                registry.latest(topic + "-value").map(SubjectVersion::summary));
     }
 
     /** A value of the schema that {@link Commands#write} would use for the same parameters. */

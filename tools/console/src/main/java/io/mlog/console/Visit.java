@@ -4,6 +4,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
 import io.mlog.client.TopicRates;
 import io.mlog.client.why.GroupLag;
+import io.mlog.console.clients.ClientPool;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.services.Pages;
@@ -19,6 +20,7 @@ final class Visit {
     private final AdminClient admin;
     private final HostPort address;
     private final boolean logins;
+    private final boolean mayHaveSchemas;
     private final Visitor visitor;
     private final ConsoleMemory.Account memory;
 
@@ -29,7 +31,9 @@ final class Visit {
         }
     }
 
-    Visit(Visitor visitor, AdminClient admin, ConsoleMemory.Account memory, Pages.Network network) {
+    Visit(Visitor visitor, AdminClient admin, ConsoleMemory.Account memory, ClientPool clients) {
+        Pages.Network network = clients.network();
+        this.mayHaveSchemas = clients.mayHaveSchemas();
         this.visitor = visitor;
         this.admin = admin;
         this.memory = memory;
@@ -57,6 +61,10 @@ final class Visit {
     /** Whether the broker knows logins. */
     boolean logins() {
         return logins;
+    }
+
+    boolean mayHaveSchemas() {
+        return mayHaveSchemas;
     }
 
     Look look() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
+import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
@@ -135,6 +136,13 @@ final class DailyTasksTest {
                         "",
                         "Run 'mlog link resume a' soon.",
                         "mlog link resume a")
+                .play(
+                        "findingOffers",
+                        "NO_RETRY_BACKOFF",
+                        "group",
+                        "a b",
+                        "",
+                        "mlog config --group 'a b' --set share.retry.backoff.ms=10s")
                 .play("findingOffers", "AMBIGUOUS_SUBJECT", "topic", "t", name, "mlog why topic t")
                 .play(
                         "findingOffers",
@@ -163,11 +171,10 @@ final class DailyTasksTest {
     }
 
     @Test
-    void chartsAreDrawnToAScale() throws Exception {
+    void theHistogramHasALinearScale() throws Exception {
         visit("/topics/jobs")
-                .play("seeMatch", "^4 records per .*(second|minute)")
+                .play("seeMatch", "^Peak: 4 records per .*(second|minute)")
                 .play("barHeights", "0.25", "1");
-        browser.follow("Overview").play("diskIsDrawnToScale");
     }
 
     @Test
@@ -217,6 +224,29 @@ final class DailyTasksTest {
                 .play("closed")
                 .see("\"city\": \"string\"")
                 .see("Show raw bytes");
+    }
+
+    @Test
+    void aKeyIsEncodedBeforeItSelectsThePartition() throws Exception {
+        int id = registry.register("keyed-key", new Schema("AVRO", List.of(), "\"int\""), false);
+        admin.createTopic("keyed", 16, 1, Map.of());
+        byte[] key = {0, 0, 0, 0, (byte) id, 14};
+
+        visit("/topics/keyed")
+                .press("Produce record…")
+                .see("--key-schema latest")
+                .fill("Key", "seven")
+                .press("Produce")
+                .see("the key must be JSON")
+                .fill("Key", "7")
+                .press("Produce")
+                .play("closed");
+
+        assertThat(
+                        admin.fetch(new TopicPartition("keyed", KeyHash.partition(key, 16)), 0)
+                                .orElseThrow()
+                                .key())
+                .isEqualTo(Bytes.of(key));
     }
 
     @Test

@@ -82,6 +82,8 @@ final class TopicPagesTest {
                 .play("chartShows", "Consumer lag", "analytics 420")
                 .play("chartHad", "Produce latency", "99th percentile [0-9.]+ m?s")
                 .play("chartShows", "Disk use", "node-3 [0-9]+ %")
+                .play("chartShows", "Disk use", "node-1 [0-9]+ %")
+                .play("diskIsDrawnToScale")
                 .accessible();
         browser.follow("node-2")
                 .play("chartShows", "Disk use", "Capacity [0-9.]+ [MGT]B")

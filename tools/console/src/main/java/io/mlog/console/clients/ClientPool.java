@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -60,6 +61,7 @@ public final class ClientPool implements AutoCloseable {
     private record Key(Lane lane, String principal, String host) {}
 
     private final Pages.Network network;
+    private final BooleanSupplier mayHaveSchemas;
     private final MemoryBudget memory;
     private final Timer timer;
     private final Executor sweeper;
@@ -128,6 +130,7 @@ public final class ClientPool implements AutoCloseable {
     /** Connects only when a client is used. */
     public ClientPool(Frontends.Context broker) {
         this.network = broker.network();
+        this.mayHaveSchemas = broker.mayHaveSchemas();
         this.memory = broker.memory();
         this.timer = broker.timer();
         this.sweeper = broker.workers().coalescing("mlog-http-clients", Workers.OnFailure.LOG);
@@ -139,6 +142,10 @@ public final class ClientPool implements AutoCloseable {
 
     public Pages.Network network() {
         return network;
+    }
+
+    public boolean mayHaveSchemas() {
+        return mayHaveSchemas.getAsBoolean();
     }
 
     /**

@@ -11,7 +11,7 @@ const CONFIG = String.raw`config(?: --node=${WORD})?(?: --set [\w-]+=(?:-?${WORD
 const REPLICATE = String.raw`topic reassign ${WORD} --replication-factor \d+`;
 const FINISH_UPGRADE = 'cluster finish-upgrade';
 
-const READ_ONLY = `(?:why topic|why partition|topic describe) ${WORD}|cluster balance|cluster backup|remote check|group lag`;
+const READ_ONLY = `(?:why topic|why partition|topic describe) ${WORD}|cluster balance|cluster backup|group lag`;
 
 const REPAIRS = {
   SETTINGS_DIFFER: CONFIG,
@@ -27,8 +27,13 @@ const REPAIRS = {
   LINK_STOPPED: `link resume ${WORD}`,
 };
 
-function suggested({ cause, about, name: group, sentence }) {
-  if (about === 'group') return cause === 'DELETED_BEFORE_DELIVERY' ? [mlog('group accept-loss', { group })] : [];
+const GROUP_REPAIRS = {
+  DELETED_BEFORE_DELIVERY: group => [mlog('group accept-loss', { group })],
+  NO_RETRY_BACKOFF: group => [mlog('config', { group, set: 'share.retry.backoff.ms=10s' })],
+};
+
+function suggested({ cause, about, name, sentence }) {
+  if (about === 'group') return GROUP_REPAIRS[cause]?.(name) ?? [];
   const known = [READ_ONLY, REPAIRS[cause]].filter(Boolean).join('|');
   // The lookahead rejects a command of which only the beginning is understood.
   return Array.from(sentence.matchAll(new RegExp(`mlog (${known})(?='?[.,;]?(?:$| [^-]))`, 'g')), ([, words]) => mlog(words));

@@ -21,7 +21,7 @@ export function groupColumns(groups, { detailed = true } = {}) {
   const atLeast = group => (group.partial || group.share?.complete === false ? '+' : '');
   return [
     ['Group', nameCell, 'name', 'name'],
-    ...(detailed ? [['State', group => group.state, 'word', 'state']] : []),
+    ...(detailed ? [['State', group => group.state.replace(/(?<=[a-z])[A-Z]/g, ' $&'), 'word', 'state']] : []),
     [anyShare ? 'Lag or backlog' : 'Lag', group => (group.known ? number(group.records) + atLeast(group) : '–'), 'number', 'records'],
     ['Time lag', group => html`<${Behind} ...${group} />`, 'number', 'waitingMs'],
     ['Members', group => group.members, 'number wide', 'members'],

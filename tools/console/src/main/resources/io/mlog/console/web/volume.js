@@ -29,7 +29,7 @@ export function Volume({ topic, before, onPick }) {
 
   return html`
     <div class="volume">
-      <div class="scale quiet">${plural(most, 'record')} per ${inUnits('ms', `${barMs}`)?.replace(/^1 /, '')}</div>
+      <div class="scale quiet">Peak: ${plural(most, 'record')} per ${inUnits('ms', `${barMs}`)?.replace(/^(about )?(1 )?/, '')}</div>
       <svg viewBox="0 0 ${bars.length} 1" preserveAspectRatio="none" tabindex="0" onKeyDown=${move}
         role="slider" aria-label="Records produced over time" aria-valuemin="0" aria-valuemax=${last}
         aria-valuenow=${chosen} aria-valuetext=${told(chosen)}>

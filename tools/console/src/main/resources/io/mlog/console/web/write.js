@@ -68,15 +68,12 @@ function EditedMessageField({ record, changed, ...input }) {
   return html`<${MessageField} required=${changed && data?.schema.type === 'PROTOBUF' && !isFirstMessage(record)} ...${input} />`;
 }
 
-/** `{pending, latest, problem}` of the schema for a topic's values. Records can also be produced while the registry is unavailable. */
+/** `{pending, key, value, problem}` with a topic's latest schemas. Records can also be produced while the registry is unavailable. */
 function useTopicSchema(topic, wanted) {
   const [state, setState] = useState({ pending: wanted });
   useEffect(() => {
     if (!wanted) return;
-    ask('topic-schema', { topic }, { signal: AbortSignal.timeout(SCHEMA_LOOKUP_MS) }).then(
-      ({ value }) => setState({ latest: value }),
-      // A registry that is turned off responds with a status below 500.
-      problem => setState({ problem: problem.status < 500 ? undefined : problem }));
+    ask('topic-schema', { topic }, { signal: AbortSignal.timeout(SCHEMA_LOOKUP_MS) }).then(setState, problem => setState({ problem }));
   }, []);
   return state;
 }
@@ -104,12 +101,15 @@ export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
   const [key, setKey] = useState(editable(record.key));
   const [value, setValue] = useState(editable(decoded ? { text: json } : record.value));
   const [headers, setHeaders] = useState(record.headers.map(header => ({ ...header, value: editable(header.value) })));
-  const { pending, latest, problem } = useTopicSchema(topic, record === NEW_RECORD);
+  const { pending, key: latestOfKey, value: latest, problem } = useTopicSchema(topic, record === NEW_RECORD);
   const [form, field] = useForm({ partition: record.partition ?? '', schema: decoded?.schemaId?.toString(), message: '' });
-  const { partition, schema = latest ? 'latest' : '', message } = form;
+  const { partition, schema = latest ? 'latest' : '', keySchema = latestOfKey ? 'latest' : '', message } = form;
   const selected = schema.trim() === 'latest' && latest;
   const kept = decoded && edited(value)?.text === json && schema === `${decoded.schemaId}` && !message;
-  const encoding = kept || !schema.trim() ? {} : { schema: schema.trim(), message: message.trim() };
+  const encoding = {
+    'key-schema': keySchema.trim(),
+    ...(!kept && schema.trim() && { schema: schema.trim(), message: message.trim() }),
+  };
   const line = recordLine({
     partition: partition === '' ? undefined : Number(partition),
     key: edited(key),
@@ -127,7 +127,8 @@ export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
   return html`
     <${Dialog} title="Produce a record" verb="Produce" run=${run} shell=${shell} disabled=${pending} onClose=${onClose}>
       <${DataField} label="Key" of=${key} onChange=${setKey} />
-      <${DataField} label="Value" rows=${decoded || latest ? 10 : 5} of=${value} onChange=${setValue} />
+      ${latestOfKey && html`<${Field} label="Encode JSON key with schema (latest or an ID)" placeholder="no encoding" ...${field('keySchema')} value=${keySchema} />`}
+      <${DataField} label="Value" rows=${decoded || latest ? 8 : 5} of=${value} onChange=${setValue} />
       ${encoding.schema && !decoded && html`
         <${SampleButton} of=${{ topic, ...encoding }} replaces=${Boolean(value.typed)} onSample=${text => setValue(editable({ text }))} />`}
       <div class="fields">
