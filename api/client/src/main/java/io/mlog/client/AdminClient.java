@@ -435,7 +435,8 @@ public final class AdminClient implements AutoCloseable {
 
     /** Makes or validates many changes, and returns those that failed. */
     public List<AlterResources.Failure> alterResources(AlterResources.Request request) {
-        return (request.validateOnly() ? read(request) : change(request)).failures();
+        // A read would be repeated after a second, which a validation can exceed.
+        return change(request).failures();
     }
 
     /** The users that have a password. */

@@ -86,7 +86,8 @@ public final class ApplyCommand implements Callable<Integer> {
     private int apply(Manifest manifest, AdminClient admin, Problems problems) {
         PrintWriter out = spec.commandLine().getOut();
         Plan plan = plan(manifest, admin, problems);
-        plan.validate(admin);
+        Batches batches = new Batches(admin::alterResources);
+        plan.validate(batches);
         if (!problems.isEmpty()) {
             return fail(problems, UNCHANGED);
         }
@@ -110,7 +111,7 @@ public final class ApplyCommand implements Callable<Integer> {
             }
         }
         try {
-            plan.run(admin);
+            plan.run(batches);
         } catch (MlogException e) {
             return fail(
                     problems,

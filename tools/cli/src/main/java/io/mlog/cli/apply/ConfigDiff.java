@@ -47,6 +47,10 @@ record ConfigDiff(Map<String, String> before, SortedMap<String, Optional<String>
         return after;
     }
 
+    RecordLoss loss(Map<String, String> defaults) {
+        return new RecordLoss(over(defaults, before), over(defaults, after()));
+    }
+
     /** The sign of a resource that exists only while it has configs. */
     char sign() {
         return before.isEmpty() ? '+' : after().isEmpty() ? '-' : '~';

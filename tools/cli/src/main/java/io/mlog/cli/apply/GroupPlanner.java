@@ -29,11 +29,7 @@ record GroupPlanner(Manifest file, Plan plan, AdminClient admin) {
             if (diff.edits().isEmpty()) {
                 continue;
             }
-            List<String> losses =
-                    new RecordLoss(
-                                    ConfigDiff.over(groups.defaults(), diff.before()),
-                                    ConfigDiff.over(groups.defaults(), diff.after()))
-                            .ofGroup();
+            List<String> losses = diff.loss(groups.defaults()).ofGroup();
             boolean harmless = losses.isEmpty() || (diff.before().isEmpty() && !mayExist(name));
             plan.add(
                     Plan.Stage.GROUPS,

@@ -1,22 +1,16 @@
 package io.mlog.cli.apply;
 
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
-import io.mlog.protocol.AlterResources;
 import io.mlog.protocol.AlterResources.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** The changes that make a cluster match a file: collects, validates, prints and runs them. */
 final class Plan {
-    /**
-     * Half of the broker's limit, so that a slow disk creates the topics within the request
-     * timeout.
-     */
-    private static final int BATCH = AlterResources.MAX_CHANGES / 2;
 
     /** The order of changes. A stage starts only if all earlier changes have succeeded. */
     enum Stage {
@@ -99,14 +93,12 @@ final class Plan {
         notes.add(text);
     }
 
-    void validate(AdminClient admin) {
-        for (int from = 0; from < checks.size(); from += BATCH) {
-            send(admin, checks, from, true);
-        }
+    void validate(Batches batches) {
+        batches.send(changes(checks), true, () -> {}, report(checks));
     }
 
     /** Makes the changes, and stops after the first request with a failure. */
-    void run(AdminClient admin) {
+    void run(Batches batches) {
         for (Work work : stages.values()) {
             for (Task task : work.tasks) {
                 if (problems.isEmpty()) {
@@ -118,8 +110,8 @@ final class Plan {
                             });
                 }
             }
-            for (int from = 0; from < work.requests.size() && problems.isEmpty(); from += BATCH) {
-                applied += send(admin, work.requests, from, false);
+            if (problems.isEmpty()) {
+                batches.send(changes(work.requests), false, () -> applied++, report(work.requests));
             }
         }
     }
@@ -161,18 +153,14 @@ final class Plan {
         return lines.stream().map(Printable::of).toList();
     }
 
-    /** Sends one batch, and returns how many of its changes succeeded. */
-    private int send(AdminClient admin, List<Request> all, int from, boolean validateOnly) {
-        List<Request> batch = all.subList(from, Math.min(all.size(), from + BATCH));
-        List<AlterResources.Failure> failures =
-                admin.alterResources(
-                        new AlterResources.Request(
-                                batch.stream().map(Request::change).toList(), validateOnly));
-        for (AlterResources.Failure failure : failures) {
-            Request request = batch.get(failure.index());
-            problems.add(request.line, request.resource + ": " + failure.message());
-        }
-        return batch.size() - failures.size();
+    private static List<Change> changes(List<Request> requests) {
+        return requests.stream().map(Request::change).toList();
+    }
+
+    private BiConsumer<Integer, String> report(List<Request> requests) {
+        return (index, message) ->
+                problems.add(
+                        requests.get(index).line, requests.get(index).resource + ": " + message);
     }
 
     private List<Entry> entries() {

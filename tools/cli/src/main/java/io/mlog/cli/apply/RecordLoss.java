@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 /** Explains how a change of effective configs can discard records. */
 public record RecordLoss(Map<String, String> before, Map<String, String> after) {
+    static final String ACCEPTS_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final String WAIT = "errors.deadletterqueue.wait.enable";
 
@@ -39,6 +41,9 @@ public record RecordLoss(Map<String, String> before, Map<String, String> after) 
                     .filter(this::falls)
                     .forEach(name ->
                             reasons.add(fall(name) + ", so compaction deletes records sooner"));
+        }
+        if (turnsOff(ACCEPTS_DEAD_LETTERS)) {
+            reasons.add("share groups discard the dead letters that this topic no longer accepts");
         }
         if (turnsOff(REMOTE_STORAGE_ENABLE)) {
             reasons.add("disabling tiering deletes the records in the remote store");
@@ -66,6 +71,17 @@ public record RecordLoss(Map<String, String> before, Map<String, String> after) 
             reasons.add("records that the dead-letter topic rejects are discarded");
         }
         return reasons;
+    }
+
+    /** For the settings that are not defaults of topic configs. */
+    List<String> ofSettings() {
+        String prefix = "dead-letter-topic-prefix";
+        boolean narrower =
+                !before.getOrDefault(prefix, "").startsWith(after.getOrDefault(prefix, ""));
+        return narrower || turnsOff("dead-letter-auto-create")
+                ? List.of(
+                        "share groups discard failed records if their dead-letter topic is missing or lacks the prefix")
+                : List.of();
     }
 
     private static boolean cleans(Map<String, String> configs, String policy) {

@@ -38,6 +38,7 @@ final class TopicPlanner {
     private final Plan plan;
     private final Resources topics;
     private final ConfigDiff settings;
+    private final Map<String, String> startupSettings;
     private final Map<String, String> newDefaults;
 
     /** The existing topics that remain, with their own configs after the changes. */
@@ -55,34 +56,39 @@ final class TopicPlanner {
                                 plan.removes(
                                         file.declares(Manifest.SETTINGS)
                                                 && file.prefixes().coverCluster()));
+        startupSettings = cluster.defaults();
         newDefaults = new HashMap<>(topics.defaults());
         settings.edits()
                 .forEach((name, value) ->
                         newDefaults.compute(
-                                configOf(name),
-                                (_, _) -> value.orElse(cluster.defaults().get(name))));
+                                configOf(name), (_, _) -> value.orElse(startupSettings.get(name))));
     }
 
     void plan() {
         file.topics()
                 .forEach((name, wanted) ->
-                        plan.problems()
-                                .check(
-                                        wanted.line(),
-                                        () -> {
-                                            Resource present = topics.byName().get(name);
-                                            if (present == null) {
-                                                create(name, wanted);
-                                            } else {
-                                                alter(present, wanted);
-                                            }
-                                        }));
+                        plan.problems().check(wanted.line(), () -> declared(name, wanted)));
         for (Resource topic : topics.byName().values()) {
             if (!file.topics().containsKey(topic.name()) && !topic.internal()) {
                 undeclared(topic);
             }
         }
         settings.edits().keySet().forEach(this::setting);
+    }
+
+    private void declared(String name, Manifest.Topic wanted) {
+        Resource present = topics.byName().get(name);
+        if (present == null
+                ? name.equals(InternalTopic.SCHEMAS.defaultName())
+                : present.internal()) {
+            throw new Problems.Invalid(
+                    wanted.line(), name + " is an internal topic: remove it from the file");
+        }
+        if (present == null) {
+            create(name, wanted);
+        } else {
+            alter(present, wanted);
+        }
     }
 
     private void create(String name, Manifest.Topic wanted) {
@@ -156,10 +162,7 @@ final class TopicPlanner {
     }
 
     private static void checkLayout(Resource topic, Manifest.Topic wanted) {
-        if (topic.internal()) {
-            throw new Problems.Invalid(
-                    wanted.line(), topic.name() + " is an internal topic: remove it from the file");
-        }
+
         if (wanted.partitions().orElse(topic.partitions()) < topic.partitions()) {
             throw new Problems.Invalid(
                     wanted.line(),
@@ -192,7 +195,7 @@ final class TopicPlanner {
     }
 
     private String defaultPolicy(Map<String, String> configs) {
-        return Boolean.parseBoolean(configs.get("errors.deadletterqueue.group.enable"))
+        return Boolean.parseBoolean(configs.get(RecordLoss.ACCEPTS_DEAD_LETTERS))
                 ? "delete"
                 : TopicConfigs.known(CLEANUP_POLICY)
                         .check(newDefaults.getOrDefault(CLEANUP_POLICY, "delete"));
@@ -256,6 +259,9 @@ final class TopicPlanner {
         }
         Manifest.Value declared = file.settings().get(name);
         ConfigDiff diff = settings.only(name);
+        if (!remaining.isEmpty() || topics.restricted()) {
+            warnings.addAll(diff.loss(startupSettings).ofSettings());
+        }
         boolean restricts =
                 !possible.isEmpty() || BLOCKING.contains(name + "=" + newDefaults.get(config));
         plan.add(

@@ -60,16 +60,18 @@ final class YamlWriter {
                                     ? FlowStyle.BLOCK
                                     : FlowStyle.FLOW);
             case String text when !PLAIN.matcher(text).matches() ->
-                    new ScalarNode(
-                            Tag.STR,
-                            text,
-                            fitsBlock(text) ? ScalarStyle.LITERAL : ScalarStyle.DOUBLE_QUOTED);
+                    new ScalarNode(Tag.STR, text, style(text));
             default -> new ScalarNode(Tag.STR, value.toString(), ScalarStyle.PLAIN);
         };
     }
 
-    private static boolean fitsBlock(String text) {
-        return text.contains("\n")
-                && text.chars().allMatch(each -> each == '\n' || !Character.isISOControl(each));
+    private static ScalarStyle style(String text) {
+        if (text.chars().anyMatch(each -> each != '\n' && Character.isISOControl(each))) {
+            return ScalarStyle.DOUBLE_QUOTED;
+        }
+        if (text.contains("\n")) {
+            return ScalarStyle.LITERAL;
+        }
+        return text.contains("\"") ? ScalarStyle.SINGLE_QUOTED : ScalarStyle.DOUBLE_QUOTED;
     }
 }

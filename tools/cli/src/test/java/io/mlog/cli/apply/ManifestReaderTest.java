@@ -125,6 +125,7 @@ class ManifestReaderTest {
                 "",
                 "*",
                 "<<",
+                "\"it's é\"",
                 "a:",
                 "a: b #c",
                 " x\n y \n\n",

@@ -35,6 +35,7 @@ class TopicPlannerTest {
                     cleanup.policy= | cleanup.policy: delete | retention starts
                     cleanup.policy=compact | cleanup.policy: compact, delete.retention.ms: 1 | records sooner
                     remote.storage.enable=true | remote.storage.enable: FALSE | disabling tiering
+                    errors.deadletterqueue.group.enable=true | '' | dead letters
                     flush=os | unclean.leader.election.enable: true | unclean election
                     """)
     void aChangeThatDiscardsRecordsIsAnnounced(String before, String after, String warning) {
@@ -100,6 +101,14 @@ class TopicPlannerTest {
         Stream.of("__other", "_schemas", "a").forEach(name -> topic(name, Map.of()));
         assertThat(prune("topics: {}").lines())
                 .containsExactly("- topic a", "warning: topic a: all its records are deleted");
+    }
+
+    @Test
+    void aSettingThatCanRejectDeadLettersNeedsConfirmationUnlessTheClusterIsEmpty() {
+        String text = "settings: {dead-letter-topic-prefix: dead.}";
+        assertThat(prune(text).needsConfirmation()).isFalse();
+        topic("a", Map.of());
+        assertThat(prune(text).needsConfirmation()).isTrue();
     }
 
     private void topic(String name, Map<String, String> configs) {
