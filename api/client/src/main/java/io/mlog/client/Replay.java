@@ -1,8 +1,8 @@
 package io.mlog.client;
 
-import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.ReplayGroups;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeShareOffsets;
@@ -129,7 +129,7 @@ public final class Replay {
         List<Range> ranges = new ArrayList<>();
         for (DescribeTopic.Partition each : admin.describeTopic(deadLetterTopic).partitions()) {
             TopicPartition partition = new TopicPartition(deadLetterTopic, each.partition());
-            String progress = group + ShareProgress.REPLAY_GROUP_SUFFIX;
+            String progress = ReplayGroups.of(group);
             long committed = admin.committedOffset(progress, partition).orElse(0);
             long end = admin.listOffset(partition, new ListOffsets.At.Latest()).offset().orElse(0);
             if (committed > end) {

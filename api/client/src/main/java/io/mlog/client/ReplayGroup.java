@@ -1,8 +1,8 @@
 package io.mlog.client;
 
-import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.ReplayGroups;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.DescribeGroup;
@@ -39,7 +39,7 @@ final class ReplayGroup implements AutoCloseable {
 
     ReplayGroup(ClusterCaller caller, String shareGroup) {
         this.caller = caller;
-        this.name = shareGroup + ShareProgress.REPLAY_GROUP_SUFFIX;
+        this.name = ReplayGroups.of(shareGroup);
     }
 
     /** Waits for other replays. Removing an abandoned member also makes its commits fail. */

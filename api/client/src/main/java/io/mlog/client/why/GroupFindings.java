@@ -2,6 +2,7 @@ package io.mlog.client.why;
 
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.ReplayGroups;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.Finding;
@@ -70,7 +71,7 @@ final class GroupFindings {
         Map<Cause, List<GroupOverview.Place>> byCause = new EnumMap<>(Cause.class);
         for (GroupOverview.Place place : places) {
             cause(place)
-                    .filter(cause -> cause != Cause.NO_READER || !tracksReplays())
+                    .filter(cause -> cause == Cause.OFFSET_BEYOND_END || !tracksReplays())
                     .ifPresent(cause ->
                             byCause.computeIfAbsent(cause, unused -> new ArrayList<>()).add(place));
         }
@@ -82,7 +83,7 @@ final class GroupFindings {
 
     /** Such a group has no consumer, and stays behind until the next replay. */
     private boolean tracksReplays() {
-        return lag.group().group().endsWith(ShareProgress.REPLAY_GROUP_SUFFIX);
+        return ReplayGroups.contains(lag.group().group());
     }
 
     private Optional<Cause> cause(GroupOverview.Place place) {

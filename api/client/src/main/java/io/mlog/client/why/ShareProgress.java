@@ -26,9 +26,6 @@ public record ShareProgress(
         Map<String, String> configs,
         DeadLetters deadLetters,
         Set<TopicPartition> skipped) {
-    /** Follows the name of a share group in the name of the group that tracks its replays. */
-    public static final String REPLAY_GROUP_SUFFIX = ".dlq-replay";
-
     public ShareProgress {
         partitions = List.copyOf(partitions);
         configs = Map.copyOf(configs);

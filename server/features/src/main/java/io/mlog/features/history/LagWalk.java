@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.features.history.LagSum.Position;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
+import io.mlog.model.ReplayGroups;
 import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.PartitionOffset;
@@ -71,6 +72,7 @@ final class LagWalk {
                 await(sources.groups().list()).orElse(List.of()).stream()
                         .filter(each ->
                                 groups.test(each.group())
+                                        && !ReplayGroups.contains(each.group())
                                         && !each.state().equals(GroupListing.UNLOADED))
                         .toList();
         for (List<GroupListing> some : chunks(all, GROUPS_AT_ONCE)) {

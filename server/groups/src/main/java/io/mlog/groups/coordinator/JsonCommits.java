@@ -1,8 +1,10 @@
 package io.mlog.groups.coordinator;
 
+import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.journal.GroupJournal;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.ReplayGroups;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
 import io.mlog.services.GroupCaller;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -45,13 +48,16 @@ final class JsonCommits {
     private final GroupJournal journal;
     private final GroupAdmission admission;
     private final Deletions deletions;
+    private final boolean offsetsExpire;
 
     JsonCommits(
             GroupCoordinator coordinator,
             JournaledRequests requests,
             GroupJournal journal,
             GroupAdmission admission,
-            Deletions deletions) {
+            Deletions deletions,
+            boolean offsetsExpire) {
+        this.offsetsExpire = offsetsExpire;
         this.deletions = deletions;
         this.admission = admission;
         this.coordinator = coordinator;
@@ -66,6 +72,11 @@ final class JsonCommits {
                         .setGroupId(commit.group())
                         .setMemberId(member.memberId())
                         .setGenerationIdOrMemberEpoch(member.epoch());
+        // An offset with its own retention is stored without its topic ID, so use it only if
+        // needed.
+        if (offsetsExpire && ReplayGroups.contains(commit.group())) {
+            request.setRetentionTimeMs(TimeUnit.MINUTES.toMillis(GroupsConfig.KEEP_OFFSETS));
+        }
         Map<String, OffsetCommitRequestTopic> byTopic = new LinkedHashMap<>();
         new TreeMap<>(commit.offsets())
                 .forEach((partition, offset) ->

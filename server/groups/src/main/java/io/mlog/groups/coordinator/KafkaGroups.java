@@ -130,7 +130,14 @@ public final class KafkaGroups implements GroupCoordination {
                         new ShareAnswers(storage, members, described, startOffsets));
         shares = new JsonShares(storage, members, admission, states, startOffsets);
         markers = new TransactionalOffsets(service, admission);
-        commits = new JsonCommits(service, requests, journal, admission, deletions);
+        commits =
+                new JsonCommits(
+                        service,
+                        requests,
+                        journal,
+                        admission,
+                        deletions,
+                        config.offsetsRetentionMinutes() != GroupsConfig.KEEP_OFFSETS);
         heartbeats = new JsonHeartbeats(requests);
         descriptions = new JsonDescriptions(service, described, deletions, memory, journal);
     }

@@ -166,6 +166,7 @@ final class QueueCommandsTest {
 
         mlog("queue replay some --contains d --yes").ok();
         assertThat(admin.inspect().lag("some.dlq-replay").findings()).isEmpty();
+        assertThat(admin.inspect().estimateLags(Optional.of("dlq.some"), false)).isEmpty();
         mlog("queue replay some --offset 3 --skip --yes").ok();
         mlog("queue replay some --yes").ok();
         assertThat(mlog("queue replay some --yes").ok().out()).contains("No pending dead letter");
