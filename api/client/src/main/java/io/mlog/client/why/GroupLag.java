@@ -59,11 +59,13 @@ public record GroupLag(
     }
 
     /**
-     * The age of the next record that the group will read in one partition; 0 if there is no lag.
+     * The age of the next record that the group will read in one partition; 0 if there is no lag. A
+     * share group's delivery delay does not count.
      */
     public long waitingMs(TopicPartition partition) {
         DescribeLag.Lag lag = lags.get(partition);
-        return lag == null ? 0 : Math.max(0, nowMs - lag.nextMs().orElse(nowMs));
+        long delayMs = share.map(ShareProgress::deliveryDelayMs).orElse(0L);
+        return lag == null ? 0 : Math.max(0, nowMs - lag.nextMs().orElse(nowMs) - delayMs);
     }
 
     /** Every partition that has a committed offset or is assigned to a member, in sorted order. */

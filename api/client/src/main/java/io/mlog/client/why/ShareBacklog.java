@@ -32,10 +32,6 @@ final class ShareBacklog {
     private final GroupLag lag;
     private final DescribeGroup.Response group;
     private final ShareProgress share;
-
-    /** The delivery delay, which is a part of every record's age. */
-    private final long delayMs;
-
     private final List<ShareCause> causes = new ArrayList<>();
 
     /** The partitions whose backlog already has a cause. */
@@ -45,7 +41,6 @@ final class ShareBacklog {
         this.lag = lag;
         this.group = lag.group();
         this.share = share;
-        delayMs = share.millis("share.delivery.delay.ms");
     }
 
     static List<ShareCause> causes(GroupLag lag, ShareProgress share) {
@@ -104,7 +99,9 @@ final class ShareBacklog {
         group.members().forEach(member -> assigned.addAll(member.assigned()));
         List<TopicPartition> unread =
                 claim(
-                        each -> each.backlog() > each.awaitingDeadLetter() && each.inFlight() == 0,
+                        each ->
+                                each.backlog() > each.awaitingDeadLetter() + each.waiting()
+                                        && each.inFlight() == 0,
                         partition -> !assigned.contains(partition));
         if (unread.isEmpty()) {
             return;
@@ -180,7 +177,7 @@ final class ShareBacklog {
                         each ->
                                 each.backlog() > each.awaitingDeadLetter() + each.waiting()
                                         && each.problem().isEmpty(),
-                        each -> lag.waitingMs(each) - delayMs > FRESH_MS);
+                        each -> lag.waitingMs(each) > FRESH_MS);
         if (late.isEmpty()) {
             return;
         }
@@ -201,7 +198,9 @@ final class ShareBacklog {
                 FindingCause.BEHIND,
                 late,
                 "%s, and the oldest was written %s ago"
-                        .formatted(backlog(late), Phrases.span(waitingMs(late))),
+                        .formatted(
+                                backlog(late),
+                                Phrases.span(waitingMs(late) + share.deliveryDelayMs())),
                 List.of(
                         oldest.map(each ->
                                         "The group is still working on %s: %s."
@@ -303,8 +302,17 @@ final class ShareBacklog {
         return partitions.stream().mapToLong(lag::waitingMs).max().orElse(0);
     }
 
+    /** The age of a first record that waits for a retry says nothing about the workers. */
     private String levelOfWait(List<TopicPartition> partitions) {
-        return waitingMs(partitions) - delayMs > LONG_WAIT_MS ? Finding.WARNING : Finding.NOTE;
+        List<TopicPartition> due = new ArrayList<>(partitions);
+        due.removeAll(Set.copyOf(share.where(ShareBacklog::firstAwaitsRetry)));
+        return waitingMs(due) > LONG_WAIT_MS ? Finding.WARNING : Finding.NOTE;
+    }
+
+    private static boolean firstAwaitsRetry(Deliveries deliveries) {
+        return deliveries.unfinished().stream()
+                .anyMatch(
+                        each -> each.offset() == deliveries.startOffset() && each.retryInMs() > 0);
     }
 
     private static String topics(List<TopicPartition> partitions) {

@@ -90,6 +90,10 @@ public record ShareProgress(
         return Long.parseLong(configs.getOrDefault(config, "0").strip());
     }
 
+    long deliveryDelayMs() {
+        return millis("share.delivery.delay.ms");
+    }
+
     List<TopicPartition> where(Predicate<Deliveries> condition) {
         return partitions.stream()
                 .filter(each -> each.deliveries().filter(condition).isPresent())

@@ -338,9 +338,31 @@ class ShareWhyTest {
         delayed = 45;
         waitingMs = 601_000;
         assertThat(why()).contains("45 for the delivery delay", "Nothing is wrong.");
+        assertThat(lag().waitingMs()).isEqualTo(1_000);
 
         waitingMs = 700_000;
         assertThat(findings()).containsExactly("warning BEHIND");
+    }
+
+    @Test
+    void waitingRecordsNeedNoMember() {
+        members = List.of();
+        backlog = 3;
+        inBackoff = 1;
+        delayed = 2;
+        waitingMs = 600_000;
+
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void theAgeOfARecordThatWaitsForARetryCausesNoWarning() {
+        backlog = 2;
+        inBackoff = 1;
+        waitingMs = 600_000;
+        unfinished = List.of(new Unfinished(START, 1, Optional.empty(), 0, 8_000));
+
+        assertThat(findings()).containsExactly("note BEHIND");
     }
 
     private void deadLetterTopic(DeadLetters state) {
