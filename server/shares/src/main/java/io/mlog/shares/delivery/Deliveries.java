@@ -102,21 +102,9 @@ public final class Deliveries {
 
     private CompletableFuture<Void> dropIfOutdated(GroupPartition partition) {
         RecordStates states = partition.states();
-        if (states == null) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return states.isCurrent()
-                .thenAcceptAsync(
-                        current -> {
-                            if (!current) {
-                                partition.close(
-                                        notLeader(
-                                                "the offsets of "
-                                                        + partition.lead()
-                                                        + " were reset or deleted"));
-                            }
-                        },
-                        context.owner());
+        return states == null
+                ? CompletableFuture.completedFuture(null)
+                : loaded.dropIfOutdated(partition, states);
     }
 
     private void start(PendingFetch fetch, ShareFetchCommand command) {

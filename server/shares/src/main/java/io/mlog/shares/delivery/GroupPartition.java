@@ -447,8 +447,8 @@ final class GroupPartition {
 
     /** Whether closing loses nothing, and no request has come for that time. */
     boolean isIdle(long forMs) {
-        // Only a lack of memory, which passes 0, justifies starting a delivery delay again.
-        boolean keep = forMs > 0 && states != null && states.delay().needsSightings();
+        // Only a lack of memory, which passes 0, unloads a retained partition.
+        boolean keep = forMs > 0 && states != null && states.isRetained();
         return !keep && waiters.isEmpty() && isAtRest() && context.nowMs() - usedMs >= forMs;
     }
 

@@ -2,6 +2,7 @@ package io.mlog.shares.delivery;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.LogSummary;
 import io.mlog.services.UserParts;
 import io.mlog.shares.state.StateKey;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ final class LoadedPartitions {
     private final Set<GroupPartition> active = new LinkedHashSet<>();
     private final UserParts users = new UserParts();
     private long sweptMs;
+    private long checkedMs;
     private long lastEvictionMs = Long.MIN_VALUE;
     private long lastWarningMs = Long.MIN_VALUE;
     private long lastTurnMs = Long.MIN_VALUE;
@@ -47,6 +50,7 @@ final class LoadedPartitions {
     LoadedPartitions(DeliveryContext context) {
         this.context = context;
         sweptMs = context.nowMs();
+        checkedMs = sweptMs;
     }
 
     @Nullable GroupPartition get(StateKey key) {
@@ -158,12 +162,55 @@ final class LoadedPartitions {
         if (context.nowMs() - sweptMs >= SWEEP_MS) {
             sweptMs = context.nowMs();
             dropIdle(Deliveries.IDLE_MS);
+            checkRetained();
         }
         for (GroupPartition partition : List.copyOf(active)) {
             if (!partition.tick()) {
                 active.remove(partition);
             }
         }
+    }
+
+    /**
+     * A partition whose records wait neither reads nor writes, so it would not notice that the
+     * records were deleted, or that the group was reset or deleted.
+     */
+    private void checkRetained() {
+        boolean checkStore = sweptMs - checkedMs >= Deliveries.IDLE_MS;
+        if (checkStore) {
+            checkedMs = sweptMs;
+        }
+        for (GroupPartition partition : all()) {
+            // Unlike states(), this does not count as a use.
+            RecordStates states = partition.loaded().getNow(null);
+            if (states == null || !states.isRetained()) {
+                continue;
+            }
+            Optional<LogSummary> log =
+                    context.broker().records().summary(partition.lead().partition());
+            if (checkStore || log.filter(states::hasDeletedRecords).isPresent()) {
+                // The store comes first, because a group that was reset or deleted has lost
+                // nothing.
+                context.whenDone(
+                        dropIfOutdated(partition, states),
+                        (_, _) -> partition.guard(() -> log.ifPresent(states::followLogStart)));
+            }
+        }
+    }
+
+    /** Closes the partition if the group's offsets were reset or deleted since it was loaded. */
+    CompletableFuture<Void> dropIfOutdated(GroupPartition partition, RecordStates states) {
+        return states.isCurrent()
+                .thenAcceptAsync(
+                        current -> {
+                            if (!current) {
+                                String reason =
+                                        "the offsets of %s were reset or deleted"
+                                                .formatted(partition.lead());
+                                partition.close(new MlogException(ErrorCode.NOT_LEADER, reason));
+                            }
+                        },
+                        context.owner());
     }
 
     private void dropIdle(long forMs) {

@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import java.util.function.LongSupplier;
+import io.mlog.services.MemoryKind;
 import org.apache.kafka.server.share.persister.PersisterStateBatch;
 
 /**
@@ -10,19 +10,21 @@ import org.apache.kafka.server.share.persister.PersisterStateBatch;
  */
 final class QuickFailures {
     private static final long PERIOD_MS = 10_000;
+    private static final long KEEP_MS = 86_400_000;
+    private static final double MAX_MEMORY_USE = 0.5;
 
-    private final LongSupplier nowMs;
+    private final DeliveryContext context;
     private long periodEndMs = Long.MIN_VALUE;
     private long firstOffset;
     private long lastOffset;
     private long total;
 
-    QuickFailures(LongSupplier nowMs) {
-        this.nowMs = nowMs;
+    QuickFailures(DeliveryContext context) {
+        this.context = context;
     }
 
     void failedFirst(PersisterStateBatch range) {
-        long now = nowMs.getAsLong();
+        long now = context.nowMs();
         if (now >= periodEndMs) {
             periodEndMs = now + PERIOD_MS;
             firstOffset = range.firstOffset();
@@ -34,10 +36,17 @@ final class QuickFailures {
     }
 
     void failedLast(PersisterStateBatch range) {
-        if (nowMs.getAsLong() < periodEndMs) {
+        if (context.nowMs() < periodEndMs) {
             long first = Math.max(firstOffset, range.firstOffset());
             total += Math.max(0, Math.min(lastOffset, range.lastOffset()) - first + 1);
         }
+    }
+
+    /** An operator may run {@code mlog why} hours after the workers have stopped. */
+    boolean isWorthKeeping() {
+        return total > 0
+                && context.nowMs() < periodEndMs + KEEP_MS
+                && !context.broker().memory().isAbove(MemoryKind.SHARE_GROUPS, MAX_MEMORY_USE);
     }
 
     long total() {

@@ -105,7 +105,7 @@ final class RecordStates implements StateWrites.Listener {
                         SilentPartitionMetrics.INSTANCE,
                         deadLetters,
                         changed);
-        quickFailures = new QuickFailures(context::nowMs);
+        quickFailures = new QuickFailures(context);
         delay = new DeliveryDelay(context, lead, settings, memory, changed);
         retries = new RetryWaits(context, lead, settings, partition, quickFailures, changed);
         retries.initialize(loaded.state().stateBatches());
@@ -162,6 +162,18 @@ final class RecordStates implements StateWrites.Listener {
             context.missed().add(lead, next, logStartOffset - 1);
         }
         skipTo(logStartOffset);
+    }
+
+    boolean hasDeletedRecords(LogSummary log) {
+        long start = log.logStartOffset();
+        return locks.size() == 0 && start > partition.startOffset() && start > retries.nextOffset();
+    }
+
+    void followLogStart(LogSummary log) {
+        if (hasDeletedRecords(log)) {
+            skipDeleted(log.logStartOffset());
+            changed.run();
+        }
     }
 
     private List<OffsetGap> gaps() {
@@ -399,8 +411,10 @@ final class RecordStates implements StateWrites.Listener {
         return isSettled() && retries.isEmpty() && !delay.awaitsSighting();
     }
 
-    DeliveryDelay delay() {
-        return delay;
+    /** Whether the partition has no work, but stays loaded for what the store does not have. */
+    boolean isRetained() {
+        return isSettled()
+                && (!retries.isEmpty() || delay.needsSightings() || quickFailures.isWorthKeeping());
     }
 
     private boolean isSettled() {
@@ -425,15 +439,7 @@ final class RecordStates implements StateWrites.Listener {
     /** Completes on any thread. */
     CompletableFuture<DeliveryStatus> status(Optional<LogSummary> log) {
         // A group without workers has no fetch that would notice the deletion.
-        log.map(LogSummary::logStartOffset)
-                .filter(start ->
-                        locks.size() == 0
-                                && start > partition.startOffset()
-                                && start > retries.nextOffset())
-                .ifPresent(start -> {
-                    skipDeleted(start);
-                    changed.run();
-                });
+        log.ifPresent(this::followLogStart);
         long highWatermark = log.map(LogSummary::highWatermark).orElse(0L);
         RecordCensus census = new RecordCensus(partition, locks.remainingMs(), context.nowMs());
 
@@ -444,7 +450,8 @@ final class RecordStates implements StateWrites.Listener {
                                 deadLetters.problem(),
                                 noMemory
                                         ? context.memory().rejection("a further record in flight")
-                                        : "")
+                                        : "",
+                                delay.problem())
                         .filter(each -> !each.isEmpty())
                         .findFirst()
                         .orElse("");

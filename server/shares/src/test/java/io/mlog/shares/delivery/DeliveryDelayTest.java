@@ -4,9 +4,11 @@ import static io.mlog.groups.embed.OwnGroupConfigs.DELIVERY_DELAY;
 import static io.mlog.services.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group with a delivery delay of ten seconds. All times are simulated. */
@@ -104,6 +106,30 @@ class DeliveryDelayTest extends DeliveryScene {
         append(11_000, 1);
 
         assertThat(fetch("a")).isEqualTo("0-3");
+    }
+
+    @Test
+    void aDeletedGroupForgetsWhenItSawARecord() {
+        log.timestampMs = -1;
+        log.append(1);
+        assertThat(fetch("a")).isEmpty();
+        store.states.remove(KEY);
+        steps.pass(2 * Deliveries.IDLE_MS);
+
+        assertThat(broker.usedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10000, delete, true",
+        "10001, delete, false",
+        "-1, delete, false",
+        "5, compact, false"
+    })
+    void aRetentionThatEndsWithinTheDelayIsAProblem(String ms, String policy, boolean reported) {
+        broker.topic("jobs", 2, 1, 0, Map.of("retention.ms", ms, "cleanup.policy", policy));
+
+        assertThat(status().problem().contains("retention.ms")).isEqualTo(reported);
     }
 
     private void append(long ageMs, int count) {

@@ -115,10 +115,7 @@ class RetryBackoffTest extends DeliveryScene {
 
     @Test
     void waitingRecordsAreCountedFillTheWindowAndCauseNoWork() {
-        backoff(3_600_000);
-        configure("share.partition.max.record.locks", 100);
-        deliver(100);
-        acknowledged("a", 0, 99, RELEASE);
+        fillTheWindow();
         log.append(1);
         Fetch fetch = waiting().start("b");
         steps.pass(1_000);
@@ -197,6 +194,76 @@ class RetryBackoffTest extends DeliveryScene {
 
         assertThat(status().backlog()).isZero();
         assertThat(status().exhaustedQuickly()).isEqualTo(expected);
+    }
+
+    @Test
+    void quickFailuresAreRememberedForADayAfterTheWorkersStop() {
+        configure("share.delivery.count.limit", 2);
+        deliver(1);
+        acknowledged("a", 0, 0, RELEASE);
+        fetch("a");
+        acknowledged("a", 0, 0, RELEASE);
+        steps.pass(3_600_000);
+        assertThat(status().exhaustedQuickly()).isOne();
+
+        steps.pass(25 * 3_600_000);
+        assertThat(broker.usedBytes()).isZero();
+    }
+
+    @Test
+    void aPurgeOpensAWindowThatIsFullOfWaitingRecords() {
+        fillTheWindow();
+        log.deleteBefore(100);
+        log.append(1);
+
+        arrives("100-100", 1, 6_000);
+        assertThat(findings()).contains("deleted");
+    }
+
+    @Test
+    void aPurgeAfterAResetToTheEndIsNoLoss() {
+        fillTheWindow();
+        store.initialize(KEY, 100);
+        log.deleteBefore(100);
+        steps.pass(10_000);
+
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aResetEndsTheWaitsForAWorkerThatKeepsPolling() {
+        fillTheWindow();
+        store.initialize(KEY, 90);
+        steps.pass(50_000);
+        waiting().start("a");
+        steps.pass(20_000);
+
+        assertThat(fetch("a")).isEqualTo("90-99");
+    }
+
+    @Test
+    void theWaitsOfADeletedGroupReleaseTheirMemory() {
+        fillTheWindow();
+        store.states.remove(KEY);
+        steps.pass(2 * Deliveries.IDLE_MS);
+
+        assertThat(broker.usedBytes()).isZero();
+    }
+
+    @Test
+    void anUnavailableCoordinatorDoesNotStartTheWaitsAgain() {
+        fillTheWindow();
+        store.readFault = () -> FakeStore.Fault.REQUEST_LOST;
+        steps.pass(3_590_000);
+
+        arrives("0-99#2", 10_000, 10_000);
+    }
+
+    private void fillTheWindow() {
+        backoff(3_600_000);
+        configure("share.partition.max.record.locks", 100);
+        deliver(100);
+        acknowledged("a", 0, 99, RELEASE);
     }
 
     /** Equal bounds leave no room for jitter. */
