@@ -26,6 +26,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,7 @@ final class ClusterCaller implements AutoCloseable {
     private final Set<RetryingCall<?>> calls = new HashSet<>();
     private final UnaryOperator<HostPort> routes;
     private boolean ended;
+    private @Nullable Deadline quietUntil;
 
     /** Starts the thread; connects when first needed. */
     ClusterCaller(String threadName, ConnectionConfig config) {
@@ -92,6 +94,14 @@ final class ClusterCaller implements AutoCloseable {
 
     Backoff backoff() {
         return backoff;
+    }
+
+    /** Reports one of the retries that an outage causes for many partitions; on the event loop. */
+    void noticeRetry(String sentence) {
+        if (quietUntil == null || quietUntil.hasPassed()) {
+            quietUntil = Deadline.in(RetryingCall.NOTICE_MS, clock);
+            notice(sentence);
+        }
     }
 
     /** Passes a notice to the configured listener; an exception of the listener is ignored. */

@@ -75,6 +75,7 @@ public final class ConsumerClient implements AutoCloseable {
     private boolean started;
     private CompletableFuture<?> lookup = CompletableFuture.completedFuture(true);
     private CompletableFuture<Boolean> lastCommit = CompletableFuture.completedFuture(true);
+    private volatile int readerCount;
     private volatile boolean closed;
 
     /** Uses {@code caller}, and closes it at the end. */
@@ -291,7 +292,13 @@ public final class ConsumerClient implements AutoCloseable {
             positions.put(partition, found.get(i));
             readers.put(
                     partition,
-                    new PartitionReader(partition, found.get(i), config, caller, fetchBuffer));
+                    new PartitionReader(
+                            partition,
+                            found.get(i),
+                            config,
+                            caller,
+                            fetchBuffer,
+                            () -> readerCount));
         }
         readMore();
     }
@@ -449,6 +456,7 @@ public final class ConsumerClient implements AutoCloseable {
 
     private void readMore() {
         List<PartitionReader> all = List.copyOf(readers.values());
+        readerCount = all.size();
         onLoop(() -> all.forEach(PartitionReader::read));
     }
 

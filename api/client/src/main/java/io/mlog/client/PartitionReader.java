@@ -9,6 +9,7 @@ import io.mlog.protocol.ListOffsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +27,21 @@ final class PartitionReader {
     private static final int MAX_AHEAD = 2;
     private static final long MAX_PAUSE_MS = 10;
 
+    /**
+     * By default, a broker stops reading a connection with 256 pending requests, which would block
+     * heartbeats and commits. A consumer of several topics with more partitions than this waits
+     * between its fetches instead of at the broker.
+     */
+    private static final int MAX_PENDING_FETCHES = 200;
+
+    /** Limits those fetches to 500 per second while all partitions are idle. */
+    private static final long IDLE_PAUSE_MS_PER_READER = 2;
+
     private final TopicPartition partition;
     private final ConsumerConfig config;
     private final ClusterCaller caller;
     private final FetchBuffer fetchBuffer;
+    private final IntSupplier readerCount;
     private @Nullable TopicId topicId;
     private long nextOffset;
     private boolean asking;
@@ -37,18 +49,21 @@ final class PartitionReader {
     private boolean paused;
     private boolean stopped;
     private int ahead;
+    private long idlePauseMs = Integer.MAX_VALUE;
 
     PartitionReader(
             TopicPartition partition,
             long startOffset,
             ConsumerConfig config,
             ClusterCaller caller,
-            FetchBuffer fetchBuffer) {
+            FetchBuffer fetchBuffer,
+            IntSupplier readerCount) {
         this.partition = partition;
         this.nextOffset = startOffset;
         this.config = config;
         this.caller = caller;
         this.fetchBuffer = fetchBuffer;
+        this.readerCount = readerCount;
     }
 
     /** The partition; any thread. */
@@ -63,7 +78,7 @@ final class PartitionReader {
         }
         asking = true;
         askedNanos = caller.clock().getAsLong();
-        int maxWaitMs = Math.toIntExact(config.maxWait().toMillis());
+        int maxWaitMs = waitsBetweenFetches() ? 0 : Math.toIntExact(config.maxWait().toMillis());
         FetchBatch.Request request =
                 new FetchBatch.Request(
                         partition.topic(),
@@ -114,6 +129,7 @@ final class PartitionReader {
         if (response != null && response.nextOffset() > nextOffset) {
             nextOffset = response.nextOffset();
             ahead++;
+            idlePauseMs = MAX_PAUSE_MS;
             fetchBuffer.put(ConsumerEvent.Records.of(this, response));
             read();
             return;
@@ -141,6 +157,11 @@ final class PartitionReader {
     private void readSoon() {
         long waitedMs = (caller.clock().getAsLong() - askedNanos) / 1_000_000;
         long pauseMs = Math.min(MAX_PAUSE_MS, config.maxWait().toMillis() - waitedMs);
+        if (waitsBetweenFetches()) {
+            idlePauseMs =
+                    Math.min(2 * idlePauseMs, IDLE_PAUSE_MS_PER_READER * readerCount.getAsInt());
+            pauseMs = idlePauseMs;
+        }
         if (pauseMs <= 0) {
             read();
             return;
@@ -154,6 +175,11 @@ final class PartitionReader {
                         },
                         pauseMs,
                         TimeUnit.MILLISECONDS);
+    }
+
+    private boolean waitsBetweenFetches() {
+        return !config.subscription().isSingleTopic()
+                && readerCount.getAsInt() > MAX_PENDING_FETCHES;
     }
 
     private void skipDeleted(MlogException problem) {

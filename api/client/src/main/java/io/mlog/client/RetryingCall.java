@@ -332,7 +332,7 @@ final class RetryingCall<R extends RpcResponse> {
         long left = deadline.remainingMs();
         if (!noticed && deadline.allowedMs() - left >= NOTICE_MS) {
             noticed = true;
-            caller.notice(
+            caller.noticeRetry(
                     "%s failed, retrying for another %s ms: %s"
                             .formatted(request.type(), left, lastProblem.reason()));
         }

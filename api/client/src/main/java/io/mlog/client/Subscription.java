@@ -52,6 +52,11 @@ public final class Subscription {
         return pattern.isPresent();
     }
 
+    /** Whether exactly one topic is named. */
+    public boolean isSingleTopic() {
+        return topics.size() == 1;
+    }
+
     /** Returns the subscribed topics. For a pattern, it blocks to list the existing topics. */
     public List<String> topics(AdminClient client) {
         ClusterCaller caller = client.records().caller();

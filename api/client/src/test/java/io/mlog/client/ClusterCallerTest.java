@@ -433,17 +433,15 @@ class ClusterCallerTest {
     @Test
     void aReplyThatIsNoFrameEndsTheConnectionOnly() throws Exception {
         try (ServerSocket server = new ServerSocket(0)) {
-            new Thread(
-                            () -> {
-                                try (Socket socket = server.accept()) {
-                                    socket.getOutputStream()
-                                            .write(new byte[] {0x7F, -1, -1, -1, '{'});
-                                    socket.getInputStream().readAllBytes();
-                                } catch (IOException e) {
-                                    throw new IllegalStateException(e);
-                                }
-                            })
-                    .start();
+            Thread.ofVirtual()
+                    .start(() -> {
+                        try (Socket socket = server.accept()) {
+                            socket.getOutputStream().write(new byte[] {0x7F, -1, -1, -1, '{'});
+                            socket.getInputStream().readAllBytes();
+                        } catch (IOException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    });
             HostPort strange = new HostPort("127.0.0.1", server.getLocalPort());
             try (ClusterCaller caller =
                     caller(config -> config.addresses(List.of(strange, broker.address())))) {
@@ -471,6 +469,7 @@ class ClusterCallerTest {
         ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
         try (ClusterCaller caller = caller(clock, config -> config.notices(told::add))) {
             CompletableFuture<ListTopics.Response> call = startList(caller);
+            CompletableFuture<ListTopics.Response> other = startList(caller);
             clock.pass(SECOND.multipliedBy(4));
             awaitThreeMoreRequests();
             assertThat(told).isEmpty();
@@ -479,6 +478,7 @@ class ClusterCallerTest {
             awaitThreeMoreRequests();
             clock.pass(TIMEOUT);
             assertThatThrownBy(() -> caller.await(call)).hasMessageContaining("did not succeed");
+            assertThatThrownBy(() -> caller.await(other)).hasMessageContaining("did not succeed");
         }
         assertThat(told)
                 .containsExactly("ListTopics failed, retrying for another 25000 ms: starting");

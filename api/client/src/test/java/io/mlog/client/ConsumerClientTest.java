@@ -58,6 +58,21 @@ class ConsumerClientTest {
     }
 
     @Test
+    void manyPartitionsOfSeveralTopicsLeaveNoFetchesPendingAtTheBroker() {
+        logs.topic("wide", 300);
+        try (ConsumerClient consumer =
+                consumer(config -> config.subscription(Subscription.of(List.of("t", "wide"))))) {
+            assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+            eventually(() -> broker.received(FetchBatch.Request.class).size() > 300);
+            logs.append(T0, "late");
+
+            assertThat(values(take(consumer, 1))).containsExactly("late");
+            assertThat(broker.received(FetchBatch.Request.class))
+                    .allMatch(fetch -> fetch.maxWaitMs() == 0);
+        }
+    }
+
+    @Test
     void aPollReturnsNoMoreThanIsWanted() {
         logs.append(T0, numbers(100));
         try (ConsumerClient consumer = consumer(config -> config.maxPollRecords(30))) {

@@ -76,7 +76,7 @@ class ProducerClientTest {
         try (ProducerClient producer = producer(config -> config)) {
             List<Acknowledged> places = producer.send("t", records).join();
             assertThat(places).hasSize(1_000);
-            assertThat(places.get(places.size() - 1)).isEqualTo(new Acknowledged(T0, 999));
+            assertThat(places.getLast()).isEqualTo(new Acknowledged(T0, 999));
         }
         assertThat(logs.values(T0)).isEqualTo(numbers(1_000));
     }
@@ -243,7 +243,7 @@ class ProducerClientTest {
             CompletableFuture<Acknowledged> eleventh =
                     CompletableFuture.supplyAsync(
                                     () -> producer.send("t", NewRecord.of("10")),
-                                    task -> new Thread(task).start())
+                                    Thread::startVirtualThread)
                             .thenCompose(sent -> sent);
             eventually(() -> holder.size() > 0);
             assertThatThrownBy(() -> eleventh.get(50, TimeUnit.MILLISECONDS))

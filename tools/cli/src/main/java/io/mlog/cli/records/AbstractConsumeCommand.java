@@ -148,7 +148,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         checkOutput();
         Subscription subscription = subscription();
-        boolean several = subscription.isPattern() || topics.names().size() > 1;
+        boolean several = !subscription.isSingleTopic();
         RecordForm form =
                 format.<RecordForm>map(given -> given)
                         .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN), several));
@@ -232,7 +232,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                                         + " start a new group with --from-beginning, or rewind this one with 'mlog group seek'.")
                                 .formatted(
                                         name,
-                                        subscription.isPattern() || topics.names().size() > 1
+                                        !subscription.isSingleTopic()
                                                 ? "each topic that it has not read before,"
                                                 : subscription));
             }
