@@ -68,6 +68,7 @@ export async function pickFirstBar(page) {
 }
 
 export const seeMatch = (page, pattern) => see(page, new RegExp(pattern));
+export const pressMatch = (page, pattern) => press(page, new RegExp(pattern));
 export const seeAlert = page => page.getByRole('alert').first().waitFor();
 export const sortBy = (page, table, name) => page.getByRole('table', { name: table, exact: true }).getByRole('button', { name, exact: true }).click();
 

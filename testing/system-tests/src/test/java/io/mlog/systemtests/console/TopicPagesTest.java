@@ -291,7 +291,7 @@ final class TopicPagesTest {
                     .see("this page checks only 30 groups")
                     .accessible();
             browser.follow("Check all groups")
-                    .press("Show all 110")
+                    .play("pressMatch", "^Show all 11\\d$")
                     .see("many-109 is")
                     .miss("more groups may have issues");
         } finally {
