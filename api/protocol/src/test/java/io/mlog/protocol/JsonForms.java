@@ -76,6 +76,7 @@ final class JsonForms {
      * @param offset the next offset to read
      * @param memberId required while the group has members
      * @param memberEpoch from the last heartbeat response; required with {@code memberId}
+     * @param metadata text that is stored with the offset
      */
     record CommitForm(
             String topic,
@@ -83,7 +84,8 @@ final class JsonForms {
             String consumerId,
             long offset,
             Optional<String> memberId,
-            OptionalInt memberEpoch) {}
+            OptionalInt memberEpoch,
+            Optional<String> metadata) {}
 
     /**
      * @param partition absent for all partitions

@@ -9,6 +9,7 @@ import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
+import io.mlog.model.ReplayGroups;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
@@ -149,7 +150,7 @@ public final class GroupLagMetrics implements MetricSource {
             Iterator<GroupListing> rest, Found next, CompletableFuture<Found> done) {
         while (rest.hasNext()) {
             GroupListing group = rest.next();
-            if (group.type().equals("share")) {
+            if (group.type().equals("share") || ReplayGroups.contains(group.group())) {
                 continue;
             }
             if (!isShown(group) || next.isFull()) {

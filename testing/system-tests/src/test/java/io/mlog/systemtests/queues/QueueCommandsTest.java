@@ -167,6 +167,12 @@ final class QueueCommandsTest {
         mlog("queue replay some --contains d --yes").ok();
         assertThat(admin.inspect().lag("some.dlq-replay").findings()).isEmpty();
         assertThat(admin.inspect().estimateLags(Optional.of("dlq.some"), false)).isEmpty();
+        admin.commitOffset("monitored", new TopicPartition("dlq.some", 0), 0);
+        Await.eventually(() ->
+                broker.http("/metrics")
+                        .body()
+                        .contains("mlog_group_lag_seconds{group=\"monitored\""));
+        assertThat(broker.http("/metrics").body()).doesNotContain("dlq-replay");
         mlog("queue replay some --offset 3 --skip --yes").ok();
         mlog("queue replay some --yes").ok();
         assertThat(mlog("queue replay some --yes").ok().out()).contains("No pending dead letter");
