@@ -100,6 +100,72 @@ class ShellSessionTest {
     }
 
     @Test
+    void aLowerDefaultAndAResetToALowerDefaultNeedConfirmation() throws Exception {
+        mlog("config --set retention-ms=7d").ok();
+        mlog("topic create reset -c retention.ms=30d").ok();
+        String set = "mlog config -b $B --set ";
+
+        assertThat(
+                        terminal(
+                                        "set -m; "
+                                                + set
+                                                + "log.retention.ms=6m; mlog topic alter reset -b $B -c retention.ms=; "
+                                                + set
+                                                + "retention-ms=; :",
+                                        "n\nn\n")
+                                .out())
+                .containsSubsequence(
+                        "falls from 604800000 to 360000",
+                        "nothing was changed",
+                        "falls from 2592000000 to 604800000",
+                        "nothing was changed",
+                        "overrides for all brokers");
+    }
+
+    @Test
+    void anUnattendedScriptOnATerminalDoesNotHang() throws Exception {
+        mlog("topic create unattended").ok();
+        new Contexts(Map.of("XDG_CONFIG_HOME", home.toString()))
+                .add("prod", Map.of("addrs", broker.address()), false);
+        Tools.requireOrSkip("script");
+
+        // The FIFO never ends, and timeout runs its command in the background.
+        String script =
+"""
+export MLOG_CONTEXT=prod MLOG_JVM_OPTS="$MLOG_JVM_OPTS -Dmlog.confirmation.timeout.ms=1"
+mkfifo silent
+script -qec 'mlog topic rm unattended; timeout 80 mlog topic rm unattended; :' /dev/null <>silent
+""";
+        assertThat(shell(script).out())
+                .containsSubsequence("no answer", "nothing was changed", "deleted unattended");
+    }
+
+    @Test
+    void aSuggestedCommandReachesTheSameClusterAndDataIsNotRewritten() throws Exception {
+        mlog("topic create suggested").ok();
+        Contexts contexts = new Contexts(Map.of("XDG_CONFIG_HOME", home.toString()));
+        contexts.add("staging", Map.of("addrs", broker.address()), false);
+        contexts.add(
+                "other",
+                Map.of("addrs", broker.address(), "login", "admin", "password-file", "unreadable"),
+                false);
+        contexts.select("other");
+
+        String remove = "mlog quota remove --user nobody ";
+        String suggested = "mlog --brokers=" + broker.address() + " quota list";
+        assertThat(shell(remove + "-b $B").err()).contains("'" + suggested + "'");
+        shell(suggested).ok();
+        assertThat(shell(remove + "--context staging").err())
+                .contains("'mlog --context=staging quota list'");
+        assertThat(
+                        shell(
+                                        "echo run mlog why | mlog produce suggested -b $B; mlog search suggested -b $B")
+                                .ok()
+                                .out())
+                .contains("run mlog why");
+    }
+
+    @Test
     void aContextsCredentialsAreNotUsedForAnotherAddress() throws Exception {
         Contexts contexts = new Contexts(Map.of("XDG_CONFIG_HOME", home.toString()));
         contexts.add(

@@ -30,6 +30,7 @@ import io.mlog.cli.terminal.CommandTree;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.HelpText;
 import io.mlog.cli.terminal.ProcessEnd;
+import io.mlog.cli.terminal.SuggestionWriter;
 import io.mlog.cli.terminal.Version;
 import io.mlog.cli.terminal.VersionCommand;
 import io.mlog.cli.terminal.Words;
@@ -202,6 +203,7 @@ public final class Mlog {
         }
         CommandLine called = parsed.asCommandLineList().getLast();
         if (called.getCommand() instanceof Callable) {
+            SuggestionWriter.install(called);
             return new CommandLine.RunLast().execute(parsed);
         }
         called.usage(called.getOut());

@@ -23,7 +23,7 @@ final class Times {
         String time = text.toUpperCase(Locale.ROOT).replace(' ', '+');
         try {
             Instant instant =
-                    text.startsWith("-") && Unit.isIn(text)
+                    text.startsWith("-") && !text.contains(":") && Unit.isIn(text)
                             ? now.minusMillis(
                                     Unit.MILLISECONDS.parse(
                                             text.substring(1).toLowerCase(Locale.ROOT)))

@@ -13,17 +13,30 @@ import io.mlog.core.metadata.image.DeadLetterConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Explains how a change of effective configs can discard records. */
-public record RecordLoss(Map<String, String> before, Map<String, String> after) {
+record RecordLoss(Map<String, String> before, Map<String, String> after) {
     static final String ACCEPTS_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+
+    /** The configs that {@link #ofTopic} compares. */
+    static final Set<String> TOPIC_CONFIGS =
+            Set.of(
+                    CLEANUP_POLICY,
+                    RETENTION_MS,
+                    RETENTION_BYTES,
+                    DELETE_RETENTION_MS,
+                    MIN_COMPACTION_LAG_MS,
+                    MAX_COMPACTION_LAG_MS,
+                    REMOTE_STORAGE_ENABLE,
+                    UNCLEAN_LEADER_ELECTION);
 
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final String WAIT = "errors.deadletterqueue.wait.enable";
 
     /** The reasons for a topic; empty if no record is at risk. */
-    public List<String> ofTopic() {
+    List<String> ofTopic() {
         List<String> reasons = new ArrayList<>();
         if (cleans(after, "delete")) {
             if (!cleans(before, "delete")) {

@@ -275,7 +275,7 @@ final class TopicPlanner {
                 Change.of(Action.ALTER_CONFIGS, "", diff.edits()));
     }
 
-    private static String configOf(String setting) {
+    static String configOf(String setting) {
         return setting.replace('-', '.');
     }
 

@@ -1,5 +1,7 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.apply.LossCheck;
+import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -10,6 +12,7 @@ import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.text.Unit;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -44,6 +47,7 @@ public final class ConfigCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @ArgGroup private Whose whose = new Whose();
 
@@ -73,11 +77,10 @@ public final class ConfigCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             if (changes.isEmpty()) {
                 show(described(admin));
-            } else {
-                change(admin);
+                return 0;
             }
+            return change(admin);
         }
-        return 0;
     }
 
     private DescribeConfigs.Response described(AdminClient admin) {
@@ -126,11 +129,16 @@ public final class ConfigCommand implements Callable<Integer> {
         };
     }
 
-    private void change(AdminClient admin) {
+    private int change(AdminClient admin) {
         Map<String, Optional<String>> wanted = new LinkedHashMap<>();
         Unit.plain(changes)
                 .forEach((name, value) ->
                         wanted.put(name, Optional.of(value).filter(text -> !text.isEmpty())));
+        if (whose.group.isEmpty()
+                && confirmation.isInteractive(connect)
+                && !acceptsLoss(admin, wanted)) {
+            return 1;
+        }
         AlterConfigs.Response changed =
                 admin.alterConfigs(new AlterConfigs.Request(whose.node, whose.group, wanted));
         String owner =
@@ -147,5 +155,16 @@ public final class ConfigCommand implements Callable<Integer> {
                                                 : new TreeMap<>(changed.configs()))),
                 "configs",
                 new TreeMap<>(changed.configs()));
+        return 0;
+    }
+
+    private boolean acceptsLoss(AdminClient admin, Map<String, Optional<String>> wanted) {
+        List<String> losses = new LossCheck(admin).ofSettings(whose.node, wanted);
+        return losses.isEmpty()
+                || confirmation.askIfInteractive(
+                        connect,
+                        admin,
+                        "In every topic that uses the default, %s."
+                                .formatted(String.join("; ", losses)));
     }
 }

@@ -5,6 +5,7 @@ import io.mlog.client.ConnectionConfig;
 import io.mlog.config.NetworkConfig;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.Frame;
+import io.mlog.services.text.ShellWord;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,10 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -106,6 +109,36 @@ public class BrokerOptions {
             throw refused("a context cannot refer to another context: remove --context");
         }
         return login.forContext(addresses());
+    }
+
+    /** The options with which another command reaches this cluster; empty if none are needed. */
+    String forSuggestions() {
+        Optional<String> named = context.or(() -> contextFlag);
+        if (named.isEmpty() && !new Contexts(System.getenv()).mayRedirect()) {
+            return "";
+        }
+        Map<String, String> options = new TreeMap<>();
+        named.ifPresent(name -> options.put("--context", name));
+        if (context.isEmpty() && !login.namesConfigFile()) {
+            variable("MLOG_CLIENT_CONFIG").ifPresent(file -> options.put("--client-config", file));
+        }
+        List<HostPort> used = connection.map(ConnectionConfig::addresses).orElse(addrs);
+        if (context.isEmpty() && !used.isEmpty()) {
+            options.put("--brokers", joined(used));
+        }
+        for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
+            // The hidden option holds a secret.
+            if (HelpText.isLogin(option) && !option.hidden()) {
+                options.put(option.longestName(), String.valueOf(option.<Object>getValue()));
+            }
+        }
+        return options.entrySet().stream()
+                .map(each -> each.getKey() + "=" + quoted(each.getValue()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String quoted(String value) {
+        return value.matches("[\\w.,:/-]+") ? value : ShellWord.of(Printable.of(value));
     }
 
     /** A context is used whole or not at all, so its credentials go only to its own addresses. */

@@ -8,6 +8,10 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -16,6 +20,9 @@ import picocli.CommandLine.Spec;
  * The option {@code --yes}, and the question before a destructive change, which names the cluster.
  */
 public final class Confirmation {
+    private static final long ANSWER_TIMEOUT_MS =
+            Long.getLong("mlog.confirmation.timeout.ms", 60_000);
+
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask for confirmation.")
@@ -34,9 +41,10 @@ public final class Confirmation {
 
     /** The same for a command that has no connection to the cluster. */
     public boolean ask(String cluster) {
-        if (yes) {
-            return true;
-        }
+        return yes || prompt(cluster, Confirmation::readLine);
+    }
+
+    private boolean prompt(String cluster, Supplier<String> answer) {
         say("Cluster: " + cluster);
         if (!Terminal.is(Terminal.Stream.IN)) {
             say("mlog: nothing was changed: add --yes to confirm");
@@ -45,7 +53,7 @@ public final class Confirmation {
         PrintWriter err = command.commandLine().getErr();
         err.print("Continue? [y/N] ");
         err.flush();
-        boolean agreed = readLine().strip().matches("(?i)y|yes");
+        boolean agreed = answer.get().strip().matches("(?i)y|yes");
         if (!agreed) {
             say("mlog: nothing was changed");
         }
@@ -62,7 +70,7 @@ public final class Confirmation {
             return true;
         }
         say(consequence);
-        return ask(connect, admin);
+        return prompt(cluster(connect, admin), this::readLineInTime);
     }
 
     /** Whether {@link #askIfInteractive} asks, for a consequence that takes a request to find. */
@@ -70,7 +78,11 @@ public final class Confirmation {
         return !yes
                 && Terminal.is(Terminal.Stream.IN)
                 && Terminal.is(Terminal.Stream.ERR)
-                && (connect.context().isPresent() || Terminal.isForegroundJob());
+                && switch (Terminal.job()) {
+                    case TYPED -> true;
+                    case BACKGROUND -> false;
+                    case OTHER -> connect.context().isPresent();
+                };
     }
 
     private static String cluster(BrokerOptions connect, AdminClient admin) {
@@ -79,6 +91,19 @@ public final class Confirmation {
                         admin.describeCluster().displayName(),
                         BrokerOptions.joined(connect.connection().addresses()),
                         connect.context().map(name -> " (context " + name + ")").orElse(""));
+    }
+
+    /** An unattended script can have a terminal, and must not wait forever. */
+    private String readLineInTime() {
+        Optional<String> line =
+                CompletableFuture.supplyAsync(() -> Optional.of(readLine()))
+                        .completeOnTimeout(
+                                Optional.empty(), ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                        .join();
+        if (line.isEmpty()) {
+            say("no answer: add --yes to confirm in a script");
+        }
+        return line.orElse("");
     }
 
     private static String readLine() {

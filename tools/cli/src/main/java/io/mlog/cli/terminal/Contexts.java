@@ -77,6 +77,11 @@ public final class Contexts {
                 && !Files.notExists(selection(), LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Whether a command without connection options may use a context. Never fails. */
+    boolean mayRedirect() {
+        return variable(VARIABLE).isEmpty() ? hasSelection() : !variable(VARIABLE).equals(NONE);
+    }
+
     /** The context that {@link #select} has stored. */
     public Optional<String> selected() {
         if (!hasSelection()) {

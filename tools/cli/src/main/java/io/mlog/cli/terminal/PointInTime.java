@@ -34,7 +34,7 @@ public final class PointInTime implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
         try {
-            if (text.startsWith("-") && Unit.isIn(text)) {
+            if (text.startsWith("-") && !text.contains(":") && Unit.isIn(text)) {
                 return clock.instant()
                         .minusMillis(
                                 Unit.MILLISECONDS.parse(

@@ -30,21 +30,38 @@ public final class Terminal {
         return System.getProperty("mlog.terminal", "").contains(stream.number);
     }
 
+    /** How this process relates to its terminal. */
+    enum Job {
+        /** A shell with job control has started it in the foreground. */
+        TYPED,
+        /** Reading the terminal would stop it, as under {@code timeout} in a script. */
+        BACKGROUND,
+        /** A script or another program has started it, or there is no Linux {@code /proc}. */
+        OTHER
+    }
+
     /**
-     * Whether an interactive shell has started this process, which then leads the terminal's
-     * foreground process group but not its session. A script's commands lead neither, and the
-     * command of {@code ssh -t} or {@code docker exec -t} leads both. False without Linux's {@code
-     * /proc}.
+     * A typed command leads the terminal's foreground process group but not its session. A script's
+     * commands lead neither, and the command of {@code ssh -t} leads both. {@code sudo} and a
+     * container's init process also create foreground groups, so the parent must be a shell.
      */
-    static boolean isForegroundJob() {
+    static Job job() {
         try {
             String stat = Files.readString(Path.of("/proc/self/stat"));
             String pid = stat.substring(0, stat.indexOf(' '));
             // After the name come the state, parent, group, session, terminal and foreground group.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            return fields[5].equals(pid) && !fields[3].equals(pid);
+            if (Long.parseLong(fields[5]) > 0 && !fields[5].equals(fields[2])) {
+                return Job.BACKGROUND;
+            }
+            String parent = Files.readString(Path.of("/proc", fields[1], "comm")).strip();
+            return fields[5].equals(pid)
+                            && !fields[3].equals(pid)
+                            && parent.matches("[a-z]{0,3}sh[\\d.-]*|nu")
+                    ? Job.TYPED
+                    : Job.OTHER;
         } catch (IOException e) {
-            return false;
+            return Job.OTHER;
         }
     }
 

@@ -1,15 +1,12 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.apply.RecordLoss;
+import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.services.text.Unit;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,21 +88,7 @@ final class AlterTopicCommand implements Callable<Integer> {
     /** Asks if a new value discards records, such as a retention of 6m that was meant as months. */
     private boolean acceptsLoss(
             AdminClient admin, String name, Map<String, Optional<String>> changes) {
-        Map<String, String> before = new HashMap<>();
-        try {
-            admin.describeTopic(name)
-                    .configs()
-                    .forEach(config ->
-                            config.value().ifPresent(value -> before.put(config.name(), value)));
-        } catch (MlogException e) {
-            // ALTER_CONFIGS does not imply DESCRIBE. Unknown limits count as unlimited.
-            if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
-                throw e;
-            }
-        }
-        Map<String, String> after = new HashMap<>(before);
-        changes.forEach((config, value) -> value.ifPresent(text -> after.put(config, text)));
-        List<String> losses = new RecordLoss(before, after).ofTopic();
+        List<String> losses = new LossCheck(admin).ofTopic(name, changes);
         return losses.isEmpty()
                 || confirmation.askIfInteractive(
                         connect,
