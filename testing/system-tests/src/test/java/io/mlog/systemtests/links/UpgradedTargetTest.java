@@ -72,6 +72,8 @@ class UpgradedTargetTest {
                 target.awaitOutput(
                         "is created", "link", "create", name, "--from", source.address());
                 target.mlog("link", "cutover", name, "--yes").ok();
+                // The copied producer outlives the link.
+                target.mlog("link", "delete", name, "--yes").ok();
 
                 Site.produce(running, name, 1, 2);
             }
