@@ -63,6 +63,18 @@ class UpgradeTest {
     void everyFeatureWorksWhileNodesOfTheLastReleaseAreReplaced(boolean keyed) throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             startRelease(cluster, "3c7437a1", keyed);
+            assertThat(
+                            Commands.run(
+                                            LIMIT,
+                                            Launch.bin(
+                                                    "mlog",
+                                                    "queue",
+                                                    "create",
+                                                    "early",
+                                                    "-b",
+                                                    cluster.addresses()))
+                                    .err())
+                    .contains("upgrade all brokers first");
             try (UpgradeApplications applications = new UpgradeApplications(cluster)) {
                 applications.start();
                 replaceNodesUnderLoad(

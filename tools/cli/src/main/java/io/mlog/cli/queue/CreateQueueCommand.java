@@ -9,11 +9,13 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.ShareStart;
 import io.mlog.client.why.ShareProgress;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicName;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.CreateTopic;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.services.text.Unit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,6 +136,7 @@ final class CreateQueueCommand implements Callable<Integer> {
         // The delay counts from a record's timestamp, which a producer would otherwise choose.
         delay.ifPresent(_ -> plainConfigs.putIfAbsent("message.timestamp.type", "LogAppendTime"));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            checkVersions(admin);
             checkType(admin, group);
             Map<String, String> present = new HashMap<>();
             admin.describeGroupConfigs(group).configs().stream()
@@ -180,6 +183,18 @@ final class CreateQueueCommand implements Callable<Integer> {
                     configs);
         }
         return 0;
+    }
+
+    /** An older broker would reject the group's configs only after a topic has been created. */
+    private static void checkVersions(AdminClient admin) {
+        for (DescribeCluster.Node node : admin.describeCluster().nodes()) {
+            if (MetadataLevel.knownTo(node.version()) < MetadataLevel.SAFEGUARDS) {
+                throw new MlogException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "%s runs %s, which has no retry backoff: upgrade all brokers first"
+                                .formatted(node.id(), node.version()));
+            }
+        }
     }
 
     private static void checkType(AdminClient admin, String group) {
