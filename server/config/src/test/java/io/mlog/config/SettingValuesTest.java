@@ -185,7 +185,7 @@ final class SettingValuesTest {
     void tableIsShortEnoughAndItsNamesAreUnique() {
         assertThat(Settings.all())
                 .hasSizeLessThanOrEqualTo(
-                        66
+                        67
                                 + ClusterDefaultSettings.ALL.size()
                                 + SchemaSettings.ALL.size()
                                 + ShareSettings.ALL.size()

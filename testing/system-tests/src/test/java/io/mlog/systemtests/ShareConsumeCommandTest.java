@@ -151,7 +151,7 @@ final class ShareConsumeCommandTest {
     @CsvSource({
         "--group=g,--group",
         "--partition=0,--partition",
-        "--offset=5,--reset-offsets",
+        "--offset=5,mlog group seek",
         "--until-end,--max",
         "--uncommitted,share.isolation.level"
     })
