@@ -30,7 +30,10 @@ final class Retention {
     int deleteExpired(RetentionLimits limits, long nowMs, long uptimeMs) {
         Segment active = log.segments().active();
         boolean due =
-                limits.isOverAge(active.ageMs(nowMs, uptimeMs)) || appender.isTooOld(active, nowMs);
+                limits.isOverAge(active.ageMs(nowMs, uptimeMs))
+                        || appender.isTooOld(active, nowMs)
+                        // After a purge, only a roll frees the space.
+                        || active.end().offset() <= log.startOffset();
         if (isCommitted(active, limits.limitOffset()) && due) {
             appender.roll();
         }

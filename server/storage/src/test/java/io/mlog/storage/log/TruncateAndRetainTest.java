@@ -213,6 +213,26 @@ class TruncateAndRetainTest {
     }
 
     @Test
+    void theActiveSegmentIsFreedOnceAllItsRecordsAreDeleted() throws IOException {
+        try (Disk disk = Disk.small()) {
+            RetentionLimits unlimited = new RetentionLimits(-1, -1, 5);
+            disk.appendMany(5);
+            disk.log.advanceLogStart(4);
+            assertThat(disk.log.deleteExpired(unlimited, 0, 0)).isZero();
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(4, 5));
+
+            disk.log.advanceLogStart(5);
+            disk.log.deleteExpired(unlimited, 0, 0);
+
+            assertThat(disk.log.sizeBytes()).isZero();
+            disk.log.flush();
+            disk.checkpoint();
+            disk.crash(Crash.POWER);
+            assertThat(disk.append("x")).isEqualTo(5);
+        }
+    }
+
+    @Test
     void theLogStartCannotPassTheLogEnd() throws IOException {
         try (Disk disk = Disk.small()) {
             disk.appendMany(5);

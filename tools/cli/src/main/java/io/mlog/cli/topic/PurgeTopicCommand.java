@@ -18,8 +18,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Permanently delete all records of a topic, but keep the topic.",
             "The topic's cleanup.policy must include 'delete'. If a transaction is open, its"
-                    + " records and all later ones are kept, and the command exits with 1.",
-            "The active segment of each partition uses disk space until it rolls (segment.ms)."
+                    + " records and all later ones are kept, and the command exits with 1."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
