@@ -78,7 +78,7 @@ final class Plan {
         check(entry.line, entry.resource, change);
     }
 
-    /** Adds a change that runs by itself, in the order of the calls. */
+    /** Adds a change that runs outside a batch, in the order of the calls. */
     void add(Stage stage, Entry entry, Runnable action) {
         work(stage).entries.add(entry);
         work(stage).tasks.add(new Task(entry, action));
