@@ -178,7 +178,7 @@ class UpgradeTest {
         }
     }
 
-    private static void startRelease(ClusterProcesses cluster, String commit, boolean keyed)
+    static void startRelease(ClusterProcesses cluster, String commit, boolean keyed)
             throws Exception {
         Path released = EarlierBuild.of(commit).bin("server");
         for (int node = 1; node <= 3; node++) {
