@@ -18,7 +18,7 @@ SOURCES := pom.xml docs/operations/runbook.md $(wildcard $(addsuffix /*/pom.xml,
 .DELETE_ON_ERROR:
 .PHONY: help tools build dist package-files build-server build-producer build-consumer build-topic run demo local-cluster-start \
 	local-cluster-stop cluster-up cluster-down cluster-restart cluster-logs create-topic delete-topic \
-	list-topics producer-connect consumer-connect test test-system test-coverage test-one test-slow simulate chaos fuzz bench format check api docs publish clean
+	list-topics producer-connect consumer-connect test test-system test-coverage test-one test-slow simulate chaos fuzz bench format check api docs release-check publish clean
 
 help: ## show this list
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1: /p' Makefile | awk '{ end = index($$0, ": "); printf "%-28s%s\n", substr($$0, 1, end - 1), substr($$0, end + 2) }'
@@ -152,6 +152,9 @@ api: tools ## record additions to the public Java API, which must stay compatibl
 
 docs: build ## regenerate the pages of the manual that come from the code
 	@scripts/run-tests test -Dtest='*PageTest,CliReferenceTest,RequestAccessTest' -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.docs.write=true
+
+release-check: ## run every test that a release needs, or resume that run; [ROWS='ci upgrades'] [RESULTS=DIRECTORY]
+	@scripts/release-check $(ROWS)
 
 publish: tools ## write the client and test libraries to a Maven repository; DIR=DIRECTORY
 	@$(call need,DIR) scripts/publish '$(DIR)'

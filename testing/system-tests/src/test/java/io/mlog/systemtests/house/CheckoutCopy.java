@@ -1,5 +1,7 @@
 package io.mlog.systemtests.house;
 
+import java.time.Duration;
+import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Launch;
 import java.io.IOException;
@@ -45,7 +47,14 @@ final class CheckoutCopy {
         return copy;
     }
 
-    Path root() {
+    /** A shallow clone from the checkout's Git URL, which lacks uncommitted changes. */
+static CheckoutCopy cloned(Path root) throws IOException, InterruptedException {
+Launch clone = Launch.of("git", "clone", "--depth=1", Checkout.root().toUri().toString(), root.toString());
+Commands.run(Duration.ofMinutes(2), clone).ok();
+return new CheckoutCopy(root);
+}
+
+Path root() {
         return root;
     }
 
