@@ -74,6 +74,23 @@ class MlogBrokerTest {
     }
 
     @Test
+    void topicNamesNeedNotBeValidOrDistinctAsWindowsFileNames() throws Exception {
+        String[] topics = {"orders", "Orders", "orders.", "CON", "nul.events"};
+        try (MlogBroker kafka = MlogBroker.start()) {
+            Clients clients = new Clients(kafka);
+            for (String topic : topics) {
+                clients.send(topic, topic);
+            }
+            kafka.kill();
+            kafka.restart();
+
+            for (String topic : topics) {
+                assertThat(clients.readWithoutGroup(topic)).containsExactly(topic);
+            }
+        }
+    }
+
+    @Test
     void aTakenPortIsRefusedWithItsNumber() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             int port = taken.getLocalPort();

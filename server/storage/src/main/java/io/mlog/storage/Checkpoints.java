@@ -1,6 +1,5 @@
 package io.mlog.storage;
 
-import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
@@ -81,11 +80,10 @@ public final class Checkpoints {
         highWatermarksAtStart = highWatermarks;
     }
 
-    /** The id of the partition's topic as the last life knew it. */
-    synchronized Optional<TopicId> topicId(TopicPartition partition) {
+    /** The checkpointed partition to which a directory of this name belongs. */
+    synchronized Optional<PartitionName> partitionIn(Path directory) {
         return Stream.concat(highWatermarks.keySet().stream(), points.keySet().stream())
-                .filter(name -> name.topicPartition().equals(partition))
-                .map(PartitionName::topicId)
+                .filter(name -> DirectoryNames.matches(directory, name))
                 .findFirst();
     }
 

@@ -252,7 +252,7 @@ public final class DataDirectory implements AutoCloseable {
             ahead = null;
         }
         return directories.found(
-                checkpoints::topicId, read == null ? Map.of() : read.join(), readers);
+                checkpoints::partitionIn, read == null ? Map.of() : read.join(), readers);
     }
 
     /**

@@ -13,6 +13,6 @@ public record FoundPartition(TopicPartition topicPartition, TopicId topicId, Pat
 
     /** Whether the directory has the partition's name; somebody may have renamed it. */
     public boolean isInPlace() {
-        return directory.endsWith(topicPartition.toString());
+        return DirectoryNames.matches(directory, name());
     }
 }

@@ -234,7 +234,7 @@ final class JournalReplay {
             if (found == null) {
                 found = new HashMap<>();
                 for (FoundPartition each :
-                        directories.found(checkpoints::topicId, Map.of(), Runnable::run)) {
+                        directories.found(checkpoints::partitionIn, Map.of(), Runnable::run)) {
                     found.put(each.name(), each.directory());
                 }
             }

@@ -48,7 +48,8 @@ record LogCreator(
 
     private void begin(NewLog log) {
         try {
-            log.takesOver = directories.checkVacant(log.name);
+            log.directory = DescriptorWait.call(() -> directories.place(log.name));
+            log.takesOver = directories.checkVacant(log.directory());
             attempt(log, this::makeDirectory);
         } catch (IOException occupied) {
             log.failure = occupied;
@@ -60,17 +61,16 @@ record LogCreator(
         journal.discard(log.name);
         checkpoints.discard(log.name);
         synced.withdraw();
-        directories.create(log.name);
+        directories.create(log.directory());
     }
 
     private void writeFiles(NewLog log) throws IOException {
-        directories.fill(log.name, !log.takesOver);
+        directories.fill(log.directory(), log.name, !log.takesOver);
     }
 
     private void open(NewLog log) throws IOException {
         FoundPartition partition =
-                new FoundPartition(
-                        log.name.topicPartition(), log.name.topicId(), directories.place(log.name));
+                new FoundPartition(log.name.topicPartition(), log.name.topicId(), log.directory());
         log.created = opener.openNew(contexts.apply(partition), log);
         synced.finished();
     }
@@ -92,7 +92,7 @@ record LogCreator(
     private void undo(NewLog log, IOException why) {
         log.failure = why;
         try {
-            directories.undoCreation(log.name, log.takesOver);
+            directories.undoCreation(log.directory(), log.takesOver);
         } catch (IOException e) {
             why.addSuppressed(e);
         }

@@ -5,6 +5,7 @@ import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ public final class NewLog {
     /** Whether the log takes over a directory that has lost its {@code partition.metadata}. */
     boolean takesOver;
 
+    /** Chosen once, because the other logs of a batch create and delete directories. */
+    @Nullable Path directory;
+
     @Nullable PartitionLog created;
     @Nullable IOException failure;
 
@@ -24,6 +28,10 @@ public final class NewLog {
         this.name = name;
         this.config = config;
         this.producers = producers;
+    }
+
+    Path directory() {
+        return Objects.requireNonNull(directory);
     }
 
     /** Returns the durable log, or throws the failure of its creation. */

@@ -1,6 +1,5 @@
 package io.mlog.storage;
 
-import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
@@ -23,13 +22,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions' directories: {@code <topic>-<partition>}, each with a {@code partition.metadata}
+ * The partitions' directories (see {@link DirectoryNames}), each with a {@code partition.metadata}
  * that names the partition and its topic's id (see {@link PartitionName}). Directories without that
  * file belong to somebody else. A directory that cannot be read, renamed or deleted never keeps the
  * others from being used. The caller orders the calls for one partition.
@@ -75,9 +73,9 @@ public final class PartitionDirectories {
 
     /**
      * All of them, read by {@code readers}. Where the file is damaged or gone it is written anew,
-     * with the directory's name and what {@code topicIds} knows. When that knows nothing either,
-     * the directory is nobody's until a partition of its name is created, which takes its records
-     * over.
+     * with the directory's name and what {@code checkpointed} knows. When that knows nothing
+     * either, the directory is nobody's until a partition of its name is created, which takes its
+     * records over.
      *
      * <p>A copy beside a partition's own directory is left alone. A directory under another name
      * whose partition is nowhere else is returned with that name: it cannot be opened, and the
@@ -86,7 +84,7 @@ public final class PartitionDirectories {
      * @param known from {@link #sound}; not read again
      */
     List<FoundPartition> found(
-            Function<TopicPartition, Optional<TopicId>> topicIds,
+            Function<Path, Optional<PartitionName>> checkpointed,
             Map<Path, FoundPartition> known,
             Executor readers)
             throws IOException {
@@ -96,7 +94,7 @@ public final class PartitionDirectories {
                             store.list(root),
                             path ->
                                     Optional.ofNullable(known.get(path))
-                                            .or(() -> look(path, topicIds)),
+                                            .or(() -> look(path, checkpointed)),
                             readers)
                     .forEach(each -> each.ifPresent(found::add));
             return found;
@@ -117,7 +115,10 @@ public final class PartitionDirectories {
         for (Path path : children) {
             try {
                 PartitionName name = readName(store, path.resolve(METADATA), path);
-                sound.put(path, new FoundPartition(name.topicPartition(), name.topicId(), path));
+                if (DirectoryNames.isPlain(path, name)) {
+                    sound.put(
+                            path, new FoundPartition(name.topicPartition(), name.topicId(), path));
+                }
             } catch (IOException e) {
                 LOGGER.trace("{} needs a full check: {}", path, e.toString());
             }
@@ -126,25 +127,28 @@ public final class PartitionDirectories {
     }
 
     private Optional<FoundPartition> look(
-            Path path, Function<TopicPartition, Optional<TopicId>> topicIds) {
+            Path path, Function<Path, Optional<PartitionName>> checkpointed) {
         if (!store.isDirectory(path) || isOutOfUse(path)) {
             return Optional.empty();
         }
         try {
-            return name(path, topicIds)
-                    .map(name -> new FoundPartition(name.topicPartition(), name.topicId(), path))
-                    .filter(this::isNoCopy);
+            Optional<FoundPartition> found =
+                    name(path, checkpointed)
+                            .map(name ->
+                                    new FoundPartition(
+                                            name.topicPartition(), name.topicId(), path));
+            return found.isPresent() && isNoCopy(found.get()) ? found : Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private boolean isNoCopy(FoundPartition found) {
-        if (found.isInPlace()) {
+    private boolean isNoCopy(FoundPartition found) throws IOException {
+        if (DirectoryNames.isPlain(found.directory(), found.name())) {
             return true;
         }
-        Path own = root.resolve(found.topicPartition().toString());
-        if (!isPartition(own)) {
+        Path own = place(found.name());
+        if (own.equals(found.directory()) || !isPartition(own)) {
             return true;
         }
         LOGGER.warn(
@@ -156,15 +160,16 @@ public final class PartitionDirectories {
     }
 
     private Optional<PartitionName> name(
-            Path directory, Function<TopicPartition, Optional<TopicId>> topicIds)
+            Path directory, Function<Path, Optional<PartitionName>> checkpointed)
             throws IOException {
         Path file = directory.resolve(METADATA);
         try {
             return Optional.of(readName(store, file));
         } catch (NoSuchFileException e) {
-            return restore(directory, topicIds, file + " is missing");
+            return restore(directory, checkpointed, file + " is missing");
         } catch (DamagedFileException e) {
-            Optional<PartitionName> name = restore(directory, topicIds, String.valueOf(e.damage()));
+            Optional<PartitionName> name =
+                    restore(directory, checkpointed, String.valueOf(e.damage()));
             if (name.isEmpty()) {
                 LOGGER.warn(
                         "{}; deleting the file, because no checkpoint has the topic id needed to rebuild it",
@@ -173,28 +178,23 @@ public final class PartitionDirectories {
             }
             return name;
         } catch (IOException e) {
-            return restore(directory, topicIds, FileFailure.reason(e));
+            return restore(directory, checkpointed, FileFailure.reason(e));
         }
     }
 
     private Optional<PartitionName> restore(
-            Path directory, Function<TopicPartition, Optional<TopicId>> topicIds, String finding)
+            Path directory, Function<Path, Optional<PartitionName>> checkpointed, String finding)
             throws IOException {
-        Matcher named = NAME.matcher(String.valueOf(directory.getFileName()));
-        if (!named.matches()) {
+        boolean named = NAME.matcher(String.valueOf(directory.getFileName())).matches();
+        PartitionName name = named ? checkpointed.apply(directory).orElse(null) : null;
+        if (name == null) {
             return Optional.empty();
         }
-        TopicPartition partition =
-                new TopicPartition(named.group(1), Integer.parseInt(named.group(2)));
-        TopicId id = topicIds.apply(partition).orElse(null);
-        if (id == null) {
-            return Optional.empty();
-        }
-        PartitionName name = new PartitionName(partition, id);
         try {
             writeName(directory, name);
             store.syncDirectory(directory);
-            LOGGER.warn("{}; rebuilt with topic id {} from the checkpoints", finding, id);
+            LOGGER.warn(
+                    "{}; rebuilt with topic id {} from the checkpoints", finding, name.topicId());
         } catch (IOException e) {
             LOGGER.warn("{}; the file cannot be rebuilt: {}", finding, FileFailure.reason(e));
         }
@@ -228,7 +228,7 @@ public final class PartitionDirectories {
     public static PartitionName readName(FileStore store, Path file, Path directory)
             throws IOException {
         PartitionName name = readName(store, file);
-        if (!directory.endsWith(name.topicPartition().toString())) {
+        if (!DirectoryNames.matches(directory, name)) {
             throw CheckedFile.damaged(
                     file,
                     16,
@@ -247,13 +247,36 @@ public final class PartitionDirectories {
         }
     }
 
-    Path place(PartitionName name) {
-        return root.resolve(name.topicPartition().toString());
+    /** The directory that a partition has, or would get if it were created now. Only reads. */
+    public Path place(PartitionName name) throws IOException {
+        Path plain = root.resolve(DirectoryNames.plain(name));
+        boolean taken = store.exists(plain);
+        if (taken && belongsTo(plain, name)) {
+            return plain;
+        }
+        Path qualified = root.resolve(DirectoryNames.qualified(name));
+        if (store.exists(qualified)) {
+            return qualified;
+        }
+        // Only a listing shows in which letter case a name was created.
+        return taken
+                        && store.list(root).stream()
+                                .noneMatch(path -> DirectoryNames.isPlain(path, name))
+                ? qualified
+                : plain;
+    }
+
+    /** Whether the directory's {@code partition.metadata} is readable and names this partition. */
+    public boolean belongsTo(Path directory, PartitionName name) {
+        try {
+            return readName(store, directory.resolve(METADATA)).equals(name);
+        } catch (IOException missingOrUnreadable) {
+            return false;
+        }
     }
 
     /** Throws if a partition has this name; returns whether another file or directory has it. */
-    boolean checkVacant(PartitionName name) throws IOException {
-        Path directory = place(name);
+    boolean checkVacant(Path directory) throws IOException {
         if (isPartition(directory)) {
             throw new IOException(
                     directory + " already exists: it must be opened or moved aside, not created");
@@ -262,8 +285,7 @@ public final class PartitionDirectories {
     }
 
     /** Makes the directory of a new partition, which is durable after {@link #syncRoot}. */
-    void create(PartitionName name) throws IOException {
-        Path directory = place(name);
+    void create(Path directory) throws IOException {
         if (store.exists(directory) && !store.isDirectory(directory)) {
             // A file system repair can turn a directory that was being created into a file.
             Path aside = renameTo(directory, UNKNOWN + ".", "");
@@ -273,8 +295,7 @@ public final class PartitionDirectories {
     }
 
     /** Durably writes the files of a new partition. One fsync of the directory serves both. */
-    void fill(PartitionName name, boolean withSegment) throws IOException {
-        Path directory = place(name);
+    void fill(Path directory, PartitionName name, boolean withSegment) throws IOException {
         writeName(directory, name);
         if (withSegment) {
             try (StoreFile segment =
@@ -290,8 +311,8 @@ public final class PartitionDirectories {
     }
 
     /** A directory that existed before may contain records, so it loses only its new name file. */
-    void undoCreation(PartitionName name, boolean existed) throws IOException {
-        store.deleteTree(existed ? place(name).resolve(METADATA) : place(name));
+    void undoCreation(Path directory, boolean existed) throws IOException {
+        store.deleteTree(existed ? directory.resolve(METADATA) : directory);
     }
 
     /** Renames a directory so that it is neither used nor lost. */

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,8 @@ final class JournalCheck implements JournalReader.Listener {
     private final Map<PartitionName, RecoveryPoint> points;
     private final CheckReport report;
 
-    /** Whether a partition's entries are still compared with its segments. */
-    private final Map<PartitionName, Boolean> compared = new HashMap<>();
+    /** The directory of each partition whose entries are still compared with its segments. */
+    private final Map<PartitionName, Optional<Path>> compared = new HashMap<>();
 
     JournalCheck(
             FileStore store,
@@ -52,11 +53,14 @@ final class JournalCheck implements JournalReader.Listener {
     @Override
     public void entry(JournalEntry entry) {
         RecoveryPoint point = points.get(entry.name());
-        if ((point != null && entry.endOffset() <= point.durable().offset())
-                || !compared.computeIfAbsent(entry.name(), this::exists)) {
+        if (point != null && entry.endOffset() <= point.durable().offset()) {
             return;
         }
-        Path path = new SegmentFiles(directory(entry.name()), entry.segmentBase()).log();
+        Optional<Path> directory = compared.computeIfAbsent(entry.name(), this::directory);
+        if (directory.isEmpty()) {
+            return;
+        }
+        Path path = new SegmentFiles(directory.get(), entry.segmentBase()).log();
         ByteBuffer found = ByteBuffer.allocate(entry.batches().limit());
         try (StoreFile segment = store.open(path, FileStore.Open.READ)) {
             segment.read(found, entry.position());
@@ -64,7 +68,7 @@ final class JournalCheck implements JournalReader.Listener {
             return; // The check of the partition reports a segment that should be readable.
         }
         if (!found.flip().equals(entry.batches())) {
-            compared.put(entry.name(), false);
+            compared.put(entry.name(), Optional.empty());
             report.note(
                     new Damage(
                             path.toString(),
@@ -75,17 +79,14 @@ final class JournalCheck implements JournalReader.Listener {
         }
     }
 
-    private boolean exists(PartitionName name) {
+    private Optional<Path> directory(PartitionName name) {
+        PartitionDirectories directories = new PartitionDirectories(store, journal.root());
         try {
-            Path file = directory(name).resolve(PartitionDirectories.METADATA);
-            return PartitionDirectories.readName(store, file).equals(name);
-        } catch (IOException deletedOrUnreadable) {
-            return false;
+            return Optional.of(directories.place(name))
+                    .filter(path -> directories.belongsTo(path, name));
+        } catch (IOException unreadable) {
+            return Optional.empty();
         }
-    }
-
-    private Path directory(PartitionName name) {
-        return journal.root().resolve(name.topicPartition().toString());
     }
 
     @Override

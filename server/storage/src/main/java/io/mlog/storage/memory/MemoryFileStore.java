@@ -12,6 +12,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,9 +45,23 @@ public final class MemoryFileStore implements FileStore {
     private boolean crashed;
     private long readBytes;
 
-    /** An empty disk; {@code clockMs} gives the times of writes. */
+    /**
+     * An empty disk; {@code clockMs} gives the times of writes. It ignores letter case where {@link
+     * Path} does, as on Windows, because the file cache takes equal paths for the same file.
+     */
     public MemoryFileStore(LongSupplier clockMs) {
-        this(new MemoryDirectory(), new DiskFaults(), clockMs);
+        this(clockMs, Path.of("a").equals(Path.of("A")));
+    }
+
+    /** With {@code ignoresCase}, a name keeps its letter case but is found in any, as on macOS. */
+    public MemoryFileStore(LongSupplier clockMs, boolean ignoresCase) {
+        this(
+                new MemoryDirectory(
+                        ignoresCase
+                                ? String.CASE_INSENSITIVE_ORDER
+                                : Comparator.<String>naturalOrder()),
+                new DiskFaults(),
+                clockMs);
     }
 
     private MemoryFileStore(MemoryDirectory root, DiskFaults faults, LongSupplier clockMs) {
@@ -178,8 +193,7 @@ public final class MemoryFileStore implements FileStore {
         alive();
         MemoryDirectory at = root;
         for (Path part : normal(directory)) {
-            Object next =
-                    at.names().computeIfAbsent(part.toString(), name -> new MemoryDirectory());
+            Object next = at.names().computeIfAbsent(part.toString(), name -> root.newChild());
             if (!(next instanceof MemoryDirectory inner)) {
                 throw new FileAlreadyExistsException(directory.toString());
             }
