@@ -12,8 +12,8 @@ import picocli.CommandLine.Command;
             "Print the records of one or more topics.",
             "The command starts at the beginning of the topic and waits for new records until you"
                     + " press Ctrl-C. With --group or --id it resumes at the committed offsets, and"
-                    + " commits the printed records every second and when it ends. Records that"
-                    + " the reader of a pipe has not read are not committed.",
+                    + " commits the printed records every second and when it ends. On Linux,"
+                    + " records that the reader of a pipe has not read are not committed.",
             "On a terminal, keys and values that have a schema ID are printed as JSON. A pipe or a"
                     + " file gets the stored bytes, unless you add --decode."
         },

@@ -1,5 +1,6 @@
 package io.mlog.cli.terminal;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class Terminal {
         TYPED,
         /** Reading the terminal would stop it, as under {@code timeout} in a script. */
         BACKGROUND,
-        /** A script or another program has started it, or there is no Linux {@code /proc}. */
+        /** A script or another program has started it, or the system does not report it. */
         OTHER
     }
 
@@ -51,16 +52,44 @@ public final class Terminal {
             String pid = stat.substring(0, stat.indexOf(' '));
             // After the name come the state, parent, group, session, terminal and foreground group.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            if (Long.parseLong(fields[5]) > 0 && !fields[5].equals(fields[2])) {
-                return Job.BACKGROUND;
-            }
-            String parent = Files.readString(Path.of("/proc", fields[1], "comm")).strip();
-            return fields[5].equals(pid)
-                            && !fields[3].equals(pid)
-                            && parent.matches("[a-z]{0,3}sh[\\d.-]*|nu")
-                    ? Job.TYPED
+            return job(pid, fields[2], fields[5], fields[3].equals(pid), parentName(fields[1]));
+        } catch (IOException notLinux) {
+            return jobFromPs(ProcessHandle.current());
+        }
+    }
+
+    private static Job job(
+            String pid, String group, String foregroundGroup, boolean leadsSession, String parent) {
+        if (Long.parseLong(foregroundGroup) > 0 && !foregroundGroup.equals(group)) {
+            return Job.BACKGROUND;
+        }
+        return foregroundGroup.equals(pid)
+                        && !leadsSession
+                        && parent.matches("(.*/)?([a-z]{0,3}sh[\\d.-]*|nu)")
+                ? Job.TYPED
+                : Job.OTHER;
+    }
+
+    private static String parentName(String pid) {
+        try {
+            return Files.readString(Path.of("/proc", pid, "comm")).strip();
+        } catch (IOException outsideOfContainer) {
+            return "";
+        }
+    }
+
+    /** For systems without {@code /proc}, such as macOS. */
+    static Job jobFromPs(ProcessHandle process) {
+        String pid = Long.toString(process.pid());
+        String parent = process.parent().flatMap(each -> each.info().command()).orElse("");
+        ProcessBuilder ps =
+                new ProcessBuilder("ps", "-o", "pgid=", "-o", "tpgid=", "-o", "stat=", "-p", pid);
+        try (BufferedReader out = ps.start().inputReader()) {
+            String[] fields = String.valueOf(out.readLine()).strip().split(" +", -1);
+            return fields.length == 3
+                    ? job(pid, fields[0], fields[1], fields[2].contains("s"), parent)
                     : Job.OTHER;
-        } catch (IOException e) {
+        } catch (IOException | NumberFormatException unknown) {
             return Job.OTHER;
         }
     }

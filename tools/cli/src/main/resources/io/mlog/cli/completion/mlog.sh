@@ -33,8 +33,12 @@ else
         while IFS= read -r rest; do
           [ -z "$rest" ] || COMPREPLY+=("${2-${COMP_WORDS[COMP_CWORD]}}${rest#+}")
         done <<<"$found" ;;
-      3) compopt -o default ;;
+      3) compopt -o default 2>/dev/null ;;
     esac
   }
-  complete -F _complete_mlog mlog
+  if type compopt >/dev/null 2>&1; then
+    complete -F _complete_mlog mlog
+  else
+    complete -o default -F _complete_mlog mlog # bash 3.2 offers file names whenever there is no candidate.
+  fi
 fi

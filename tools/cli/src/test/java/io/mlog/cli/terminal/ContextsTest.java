@@ -65,6 +65,22 @@ final class ContextsTest {
     }
 
     @Test
+    void anotherSpellingOfTheSameFileNeitherReplacesNorDeletesAContext() throws IOException {
+        Map<String, String> flags = Map.of("addrs", "127.0.0.1:2");
+        if (Files.notExists(stored("PROD.properties"))) {
+            contexts().add("PROD", flags, false);
+            contexts().delete("PROD");
+            // Imitates a file system that ignores letter case.
+            Files.createLink(stored("PROD.properties"), stored("prod.properties"));
+        }
+
+        assertThatThrownBy(() -> contexts().add("PROD", flags, true))
+                .hasMessageContaining("'prod'");
+        assertThatThrownBy(() -> contexts().delete("PROD")).hasMessageContaining("'prod'");
+        assertThatThrownBy(() -> contexts().select("PROD")).hasMessageContaining("'prod'");
+    }
+
+    @Test
     void aContextIsNotReplacedOrDeselectedByAccident() throws IOException {
         assertThatThrownBy(() -> contexts().add("prod", Map.of("addrs", "localhost"), false))
                 .hasMessageContaining("--replace");
