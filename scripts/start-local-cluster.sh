@@ -22,7 +22,7 @@ pid_file() { echo "$dir/node$1.pid"; }
 alive() { [ -f "$(pid_file "$1")" ] && kill -0 "$(cat "$(pid_file "$1")")" 2>/dev/null; }
 
 is_free() { # FIRST: whether nobody listens on any of the nine ports
-  for port in $(seq "$1" $(($1 + 8))); do
+  for ((port = $1; port < $1 + 9; port++)); do
     ! (exec 3<>"/dev/tcp/$host/$port") 2>/dev/null || return 1
   done
 }
@@ -33,6 +33,11 @@ choose_ports() {
   done
   echo "mlog: found no nine consecutive free ports starting at 9092, 9192, … 9492: set LOCAL_CLUSTER_PORT to the first of nine free ports" >&2
   exit 1
+}
+
+exec_in_new_session() { # COMMAND…: macOS has Perl, but no setsid
+  command -v setsid >/dev/null && exec setsid "$@"
+  exec perl -MPOSIX -e 'setsid; exec @ARGV or die "$ARGV[0]: $!\n"' "$@"
 }
 
 say_and_stop() {
@@ -66,7 +71,7 @@ for n in $missing; do
   done
   [ ! -s "$dir/node$n.log" ] || mv "$dir/node$n.log" "$dir/node$n.log.1"
   # shellcheck disable=SC2086 # the peers are several words
-  setsid "$home/bin/server" --node-id "node-$n" --data-dir "$dir/node$n" --bind-addr "$host:$(gossip "$n")" \
+  exec_in_new_session "$home/bin/server" --node-id "node-$n" --data-dir "$dir/node$n" --bind-addr "$host:$(gossip "$n")" \
     --raft-addr "$host:$(raft "$n")" --rpc-port "$(rpc "$n")" --bootstrap-expect 3 $peers "$@" \
     >"$dir/node$n.log" 2>&1 </dev/null &
   echo $! >"$(pid_file "$n")"

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.BsdTools;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The caches make starts quick, and one that the JVM wrote badly keeps none from working. */
 class AheadOfTimeCacheTest {
@@ -89,8 +92,22 @@ class AheadOfTimeCacheTest {
     }
 
     @Test
-    void aTrainingRunThatHangsIsKilledAtItsDeadlineAndLeavesNothing() throws Exception {
-        Launch make = makeWithFakeJava(0);
+    void theCachesAreMadeWithBsdToolsInAPathWithSpaces() throws Exception {
+        String path = BsdTools.path(folder);
+        folder = folder.resolve("My Projects");
+
+        Ran ran = Commands.run(LIMIT, makeWithFakeJava(0).env("PATH", path)).ok();
+
+        assertThat(ran.err()).isEmpty();
+        assertThat(caches()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTrainingRunThatHangsIsKilledAtItsDeadlineAndLeavesNothing(boolean bsd) throws Exception {
+        Launch make =
+                makeWithFakeJava(0)
+                        .env("PATH", bsd ? BsdTools.path(folder) : System.getenv("PATH"));
         Path tmp = Files.createDirectory(folder.resolve("tmp"));
         Files.writeString(
                 folder.resolve("jdk/bin/java"),

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How the launchers find a Java. They look for versions that no machine has, so that only the ones
@@ -50,6 +52,24 @@ class FindJdkTest {
                 Commands.run(
                         LIMIT, search().env("MLOG_JAVA_HOME", java("98.0.9", true).toString()));
         assertThat(ran.exit()).isEqualTo(1);
+        assertThat(ran.err()).contains("/jdk has Java 98");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Library/Java/JavaVirtualMachines/temurin-99/Contents/Home",
+                "opt/openjdk@99/libexec/openjdk.jdk/Contents/Home"
+            })
+    void theDirectoriesOfMacOsAndHomebrewAreSearched(String location) throws Exception {
+        Path home = Files.createDirectories(folder.resolve("a user"));
+        Path jdk = home.resolve(location);
+        Files.createDirectories(jdk.getParent());
+        Files.move(java("99", true), jdk);
+        Launch search =
+                search().env("HOME", home.toString()).env("HOMEBREW_PREFIX", home.toString());
+
+        assertThat(Commands.run(LIMIT, search).ok().out().strip()).isEqualTo(jdk.toString());
     }
 
     @Test

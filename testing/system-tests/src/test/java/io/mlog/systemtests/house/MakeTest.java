@@ -3,11 +3,11 @@ package io.mlog.systemtests.house;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.BsdTools;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.Ran;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,14 +130,14 @@ class MakeTest {
 
     @Test
     @Timeout(300)
-    void aBrokerRunsAndRecordsGoThroughIt() throws Exception {
+    void aBrokerRunsWithBsdToolsAndRecordsGoThroughIt() throws Exception {
         BrokerProcess unused = BrokerProcess.in(folder.resolve("data"));
         String flags =
                 unused.ownFlags().entrySet().stream()
                         .map(flag -> flag.getKey() + " " + flag.getValue())
                         .collect(Collectors.joining(" "));
         try (BrokerProcess broker = unused) {
-            broker.start(copy.make("run", "ARGS=" + flags));
+            broker.start(copy.make("run", "ARGS=" + flags).env("PATH", BsdTools.path(folder)));
             broker.process()
                     .out()
                     .awaitLine(LIMIT, "how to use it", line -> line.contains("mlog produce"));
@@ -175,12 +175,13 @@ class MakeTest {
 
     @Test
     @Timeout(200)
-    void theDemoKillsALeaderAndLosesNothing() throws Exception {
+    void theDemoKillsALeaderWithBsdToolsAndLosesNothing() throws Exception {
         String port = Integer.toString(Ports.firstOfFree(9));
         Ran demo =
                 Commands.run(
                         Duration.ofSeconds(150),
-                        in(Map.of("DEMO_LINES", "2000", "DEMO_PORT", port), "demo"));
+                        in(Map.of("DEMO_LINES", "2000", "DEMO_PORT", port), "demo")
+                                .env("PATH", BsdTools.path(folder)));
         assertThat(demo.exit()).as(demo.err()).isZero();
         assertThat(demo.out()).contains("is dead").containsPattern("records read back +2000\n");
     }
@@ -198,7 +199,7 @@ class MakeTest {
         Path tools = Files.createDirectories(folder.resolve("few-tools"));
         for (String tool : List.of("sh", "env", "make", "sed", "dirname", "readlink", "find")) {
             Path file = tools.resolve(tool);
-            Files.writeString(file, "#!/bin/sh\nexec " + which(tool) + " \"$@\"\n");
+            Files.writeString(file, "#!/bin/sh\nexec " + BsdTools.installed(tool) + " \"$@\"\n");
             assertThat(file.toFile().setExecutable(true)).isTrue();
         }
         Ran noMaven = Commands.run(LIMIT, copy.make("tools").env("PATH", tools.toString()));
@@ -213,16 +214,6 @@ class MakeTest {
     /** Without what make itself adds when a recipe fails. */
     private static List<String> said(Ran ran) {
         return ran.err().lines().filter(line -> !line.startsWith("make: ***")).toList();
-    }
-
-    private static Path which(String tool) throws IOException {
-        for (String place : System.getenv("PATH").split(":", -1)) {
-            Path file = Path.of(place, tool);
-            if (Files.isExecutable(file)) {
-                return file.toRealPath();
-            }
-        }
-        throw new IOException(tool + " is not on the path");
     }
 
     private static Ran make(String... arguments) throws Exception {
