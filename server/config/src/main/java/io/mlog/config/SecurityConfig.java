@@ -1,6 +1,7 @@
 package io.mlog.config;
 
 import io.mlog.model.Principals;
+import io.mlog.services.text.Redaction;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -282,6 +283,10 @@ public record SecurityConfig(
         refuseIf(
                 given.get(0).matches("(?i)http://(?!(localhost|127\\.0\\.0\\.1)(:\\d+)?/).*"),
                 "oauth-keys must not be an http URL, because the keys could be replaced in transit: use https or a file");
+        refuseIf(
+                given.get(0).matches("(?i)(?!https?:)\\w+://.*"),
+                "oauth-keys '%s' is invalid: use an https URL or the path of a file"
+                        .formatted(Redaction.ofUrl(given.get(0))));
         return Optional.of(
                 new OAuth(
                         oauthKeys(values, given.get(0)),

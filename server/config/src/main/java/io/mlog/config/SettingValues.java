@@ -2,6 +2,7 @@ package io.mlog.config;
 
 import io.mlog.config.Setting.Trait;
 import io.mlog.protocol.text.TrailingComment;
+import io.mlog.services.text.Redaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -205,7 +206,10 @@ public final class SettingValues {
     /** The value as text, for display; a secret is hidden. */
     public <T> Optional<String> textOf(Setting<T> setting) {
         ValueKind<T> kind = setting.kind();
-        return find(setting).map(value -> kind.isSecret() ? "(secret)" : kind.format(value));
+        Optional<String> text =
+                find(setting).map(value -> kind.isSecret() ? "(secret)" : kind.format(value));
+        // The other settings for URLs reject credentials.
+        return setting.equals(SecuritySettings.OAUTH_KEYS) ? text.map(Redaction::ofUrl) : text;
     }
 
     /** The value of a whole number setting whose range lies within that of an int. */

@@ -3,6 +3,7 @@ package io.mlog.config;
 import io.mlog.core.metadata.image.TopicConfig;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.services.text.Redaction;
 import io.mlog.services.text.Unit;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
@@ -60,7 +61,7 @@ public sealed interface ValueKind<T> {
 
     /** How an error message shows a text that was rejected. */
     default String shown(String text) {
-        return isSecret() ? "(secret)" : "'" + text + "'";
+        return isSecret() ? "(secret)" : "'" + Redaction.ofUrl(text) + "'";
     }
 
     /** A URL can have credentials before its host or in its query. */

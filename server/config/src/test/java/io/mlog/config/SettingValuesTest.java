@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SettingValuesTest {
     private static final SettingValues NOTHING_GIVEN = resolve(List.of(), Map.of(), List.of());
@@ -179,6 +181,32 @@ final class SettingValuesTest {
                         "cluster-key (secret) (from the flag --cluster-key) is invalid: it must be"
                                 + " 22 to 256 visible characters without a comma; separate multiple"
                                 + " values with commas");
+    }
+
+    @Test
+    void aDescribedUrlHasNoCredentials() {
+        String url = "https://u:pass word@issuer.invalid/k?code=1";
+        SettingValues values = resolve(List.of("--oauth-keys=" + url), Map.of(), List.of());
+
+        assertThat(values.of(SecuritySettings.OAUTH_KEYS)).isEqualTo(url);
+        assertThat(values.textOf(SecuritySettings.OAUTH_KEYS))
+                .contains("https://(redacted)@issuer.invalid/k?(redacted)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--http-urls=https://u:SECRET@a.invalid",
+                "--http-origins=https://a.invalid?SECRET",
+                "--remote-endpoint=https://u:SECRET@a.invalid",
+                "--remote-store=s3://u:SECRET@bucket",
+                "--oauth-keys=https://a.invalid?SECRET --oauth-keys=keys.json",
+                "--oauth-keys=htps://u:SECRET@a.invalid --oauth-issuer=i --oauth-audience=a --login=required --cluster-key=a-key-of-22-characters-or-more"
+            })
+    void aRejectedUrlIsReportedWithoutCredentials(String flags) {
+        assertThatThrownBy(() -> BrokerConfig.ofFlags(flags.split(" ")))
+                .hasMessageContaining(flags.substring(2, flags.indexOf('=')))
+                .hasMessageNotContaining("SECRET");
     }
 
     @Test

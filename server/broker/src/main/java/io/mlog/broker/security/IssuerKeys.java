@@ -2,7 +2,9 @@ package io.mlog.broker.security;
 
 import io.mlog.config.SettingFile;
 import io.mlog.config.TrustedCertificates;
+import io.mlog.services.text.Redaction;
 import java.io.IOException;
+import java.net.MalformedURLException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +117,7 @@ final class IssuerKeys implements AutoCloseable {
         }
         if (!closed) {
             if (!problem.isEmpty() && !problem.equals(before)) {
-                LOG.warn("cannot load oauth-keys from {}: {}", url, problem);
+                LOG.warn("cannot load oauth-keys from {}: {}", Redaction.ofUrl(url), problem);
             }
             nextRefresh =
                     new CompletableFuture<Boolean>()
@@ -128,11 +130,15 @@ final class IssuerKeys implements AutoCloseable {
         return problem.isEmpty();
     }
 
-    private static String describe(Throwable failure) {
+    private String describe(Throwable failure) {
         if (failure instanceof TimeoutException) {
             return "no complete response within " + LOAD_TIMEOUT_MS + " ms";
         }
-        String text = failure.toString().replaceAll("\\p{Cc}", " ");
+        if (failure instanceof MalformedURLException) {
+            return "the URL is invalid"; // The exception's message can quote a part of a password.
+        }
+        String text =
+                failure.toString().replace(url, Redaction.ofUrl(url)).replaceAll("\\p{Cc}", " ");
         return text.substring(0, Math.min(text.length(), 500))
                 + (failure instanceof SSLException ? "; for a private CA, set oauth-ca" : "");
     }

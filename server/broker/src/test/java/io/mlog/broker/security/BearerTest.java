@@ -255,6 +255,40 @@ final class BearerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"u:SECRET@%s/k", "%s/k?code=SECRET", "u:SECRET/1@%s/k"})
+    void theLogOmitsTheCredentialsInTheUrl(String url) throws Exception {
+        HttpServer issuer =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        0,
+                        "/",
+                        exchange -> {
+                            exchange.sendResponseHeaders(403, 0);
+                            exchange.getResponseBody()
+                                    .write(("denied: " + exchange.getRequestURI()).getBytes(UTF_8));
+                            exchange.close();
+                        });
+        issuer.start();
+        String address = "127.0.0.1:" + issuer.getAddress().getPort();
+        try (var log = LogLines.of(IssuerKeys.class);
+                var keys =
+                        new IssuerKeys(
+                                "http://" + url.formatted(address),
+                                Optional.empty(),
+                                System::nanoTime)) {
+            keys.loaded().get();
+
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains(address)
+                    .doesNotContain("SECRET");
+        } finally {
+            issuer.stop(0);
+        }
+    }
+
     @Test
     void anIssuerUnderAPrivateCaNeedsOauthCaAndTheLogSaysSo() throws Exception {
         SelfSigned own = SelfSigned.named("broker");

@@ -53,6 +53,14 @@ public final class Redaction {
         return sensitive.find() ? safe.substring(0, sensitive.end()) + MARK : safe;
     }
 
+    /**
+     * Returns the value of a setting without credentials if it is a URL, and otherwise unchanged.
+     */
+    public static String ofUrl(String value) {
+        String[] parts = value.split("://", 2);
+        return parts.length < 2 ? value : parts[0] + "://" + withoutCredentials(parts[1]);
+    }
+
     /** A URL can have credentials before its host, and in its query. */
     private static String withoutCredentials(String url) {
         int at = url.lastIndexOf('@');
