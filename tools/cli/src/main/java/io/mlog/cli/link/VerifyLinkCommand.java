@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Compare the records and group offsets with the source.",
             "Clients can keep running. The command reads every record in both clusters, without the link's bandwidth limit,"
-                    + " and prints the first difference of each partition. The exit code is 1 if anything differs."
+                    + " and prints the first difference of each partition. The exit code is 1 if anything differs, or if records could not be checked."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -93,7 +93,7 @@ final class VerifyLinkCommand implements Callable<Integer> {
                     total.groups(),
                     "differences",
                     differences);
-            return differences == 0 ? 0 : 1;
+            return differences + total.undecided() == 0 ? 0 : 1;
         }
     }
 
