@@ -58,6 +58,7 @@ public final class ConsumerClient implements AutoCloseable {
     private final ClusterCaller caller;
     private final StartOffsets startOffsets;
     private final FetchBuffer fetchBuffer;
+    private final ReaderCounts readerCounts = new ReaderCounts();
     private final RebalanceListener listener;
     private final @Nullable Membership membership;
     private final Optional<OffsetCommits> commits;
@@ -75,7 +76,6 @@ public final class ConsumerClient implements AutoCloseable {
     private boolean started;
     private CompletableFuture<?> lookup = CompletableFuture.completedFuture(true);
     private CompletableFuture<Boolean> lastCommit = CompletableFuture.completedFuture(true);
-    private volatile int readerCount;
     private volatile boolean closed;
 
     /** Uses {@code caller}, and closes it at the end. */
@@ -290,15 +290,11 @@ public final class ConsumerClient implements AutoCloseable {
         for (int i = 0; i < partitions.size(); i++) {
             TopicPartition partition = partitions.get(i);
             positions.put(partition, found.get(i));
-            readers.put(
-                    partition,
+            PartitionReader reader =
                     new PartitionReader(
-                            partition,
-                            found.get(i),
-                            config,
-                            caller,
-                            fetchBuffer,
-                            () -> readerCount));
+                            partition, found.get(i), config, caller, fetchBuffer, readerCounts);
+            readers.put(partition, reader);
+            onLoop(reader::countAtBroker);
         }
         readMore();
     }
@@ -456,7 +452,6 @@ public final class ConsumerClient implements AutoCloseable {
 
     private void readMore() {
         List<PartitionReader> all = List.copyOf(readers.values());
-        readerCount = all.size();
         onLoop(() -> all.forEach(PartitionReader::read));
     }
 

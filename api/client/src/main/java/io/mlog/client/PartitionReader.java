@@ -1,15 +1,16 @@
 package io.mlog.client;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.ListOffsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,19 +30,19 @@ final class PartitionReader {
 
     /**
      * By default, a broker stops reading a connection with 256 pending requests, which would block
-     * heartbeats and commits. A consumer of several topics with more partitions than this waits
-     * between its fetches instead of at the broker.
+     * heartbeats and commits. A consumer with more partitions than this at one broker waits between
+     * its fetches instead of at the broker.
      */
     private static final int MAX_PENDING_FETCHES = 200;
 
-    /** Limits those fetches to 500 per second while all partitions are idle. */
+    /** Limits those fetches to 500 per second and broker while all partitions are idle. */
     private static final long IDLE_PAUSE_MS_PER_READER = 2;
 
     private final TopicPartition partition;
     private final ConsumerConfig config;
     private final ClusterCaller caller;
     private final FetchBuffer fetchBuffer;
-    private final IntSupplier readerCount;
+    private final ReaderCounts readerCounts;
     private @Nullable TopicId topicId;
     private long nextOffset;
     private boolean asking;
@@ -57,18 +58,28 @@ final class PartitionReader {
             ConsumerConfig config,
             ClusterCaller caller,
             FetchBuffer fetchBuffer,
-            IntSupplier readerCount) {
+            ReaderCounts readerCounts) {
         this.partition = partition;
         this.nextOffset = startOffset;
         this.config = config;
         this.caller = caller;
         this.fetchBuffer = fetchBuffer;
-        this.readerCount = readerCount;
+        this.readerCounts = readerCounts;
     }
 
     /** The partition; any thread. */
     TopicPartition partition() {
         return partition;
+    }
+
+    /** Counts this reader at its current broker, and returns how many readers may be there. */
+    int countAtBroker() {
+        Optional<HostPort> broker =
+                config.allowFollower()
+                        ? caller.nodes().replica(partition)
+                        : caller.nodes().leader(partition);
+        readerCounts.put(this, broker);
+        return readerCounts.at(broker);
     }
 
     /** Sends the next request if one is needed. */
@@ -115,6 +126,7 @@ final class PartitionReader {
     /** Stops reading; an answer under way is dropped. */
     void stop() {
         stopped = true;
+        readerCounts.remove(this);
     }
 
     private void answered(FetchBatch.@Nullable Response response, @Nullable Throwable failure) {
@@ -158,8 +170,7 @@ final class PartitionReader {
         long waitedMs = (caller.clock().getAsLong() - askedNanos) / 1_000_000;
         long pauseMs = Math.min(MAX_PAUSE_MS, config.maxWait().toMillis() - waitedMs);
         if (waitsBetweenFetches()) {
-            idlePauseMs =
-                    Math.min(2 * idlePauseMs, IDLE_PAUSE_MS_PER_READER * readerCount.getAsInt());
+            idlePauseMs = Math.min(2 * idlePauseMs, IDLE_PAUSE_MS_PER_READER * countAtBroker());
             pauseMs = idlePauseMs;
         }
         if (pauseMs <= 0) {
@@ -178,8 +189,7 @@ final class PartitionReader {
     }
 
     private boolean waitsBetweenFetches() {
-        return !config.subscription().isSingleTopic()
-                && readerCount.getAsInt() > MAX_PENDING_FETCHES;
+        return countAtBroker() > MAX_PENDING_FETCHES;
     }
 
     private void skipDeleted(MlogException problem) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,24 @@ class ConsumerClientTest {
             assertThat(records.get(77).offset()).isEqualTo(77);
             assertThat(records.get(77).timestampMs()).isEqualTo(1077);
             assertThat(consumer.positions()).containsEntry(T0, 10_000L);
+        }
+    }
+
+    @Test
+    void fetchesOfOneTopicWaitOnlyAtABrokerWithFewOfItsPartitions() throws IOException {
+        logs.topic("wide", 300);
+        try (FakeBroker other = new FakeBroker(logs);
+                ConsumerClient consumer = consumer(config -> config.topic("wide"))) {
+            logs.leader(new TopicPartition("wide", 0), Optional.of(other.address()));
+            assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+
+            eventually(() -> broker.received(FetchBatch.Request.class).size() > 300);
+            eventually(() ->
+                    other.received(FetchBatch.Request.class).stream()
+                            .anyMatch(fetch -> fetch.maxWaitMs() > 0));
+            assertThat(broker.received(FetchBatch.Request.class))
+                    .extracting(FetchBatch.Request::maxWaitMs)
+                    .containsOnly(0);
         }
     }
 
