@@ -20,6 +20,11 @@ final class AttemptFailedException extends RuntimeException {
         this.maybeSent = maybeSent;
     }
 
+    /** Whether the connection ended because the client had no memory for a response. */
+    boolean isOutOfMemory() {
+        return getCause() instanceof OutOfMemoryError;
+    }
+
     /** Whether the node may have received the request, and acted on it. */
     boolean maybeSent() {
         return maybeSent;

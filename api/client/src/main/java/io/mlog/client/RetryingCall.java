@@ -6,6 +6,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FindRaftLeader;
 import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.Refusal;
@@ -33,6 +34,11 @@ import org.jspecify.annotations.Nullable;
 final class RetryingCall<R extends RpcResponse> {
     private static final int MAX_REDIRECTS = 3;
 
+    /**
+     * A fetch is retried at first, because records that were read ahead may still fill the heap.
+     */
+    private static final int MAX_OUT_OF_MEMORY = 3;
+
     /** Retries cause no notice for this long, which covers a leader change or a quick restart. */
     static final long NOTICE_MS = 5000;
 
@@ -49,6 +55,7 @@ final class RetryingCall<R extends RpcResponse> {
     private Optional<HostPort> redirect = Optional.empty();
     private int redirects;
     private int failures;
+    private int outOfMemory;
     private boolean noticed;
     private boolean hurried;
     private boolean wasReply;
@@ -212,6 +219,13 @@ final class RetryingCall<R extends RpcResponse> {
         leaveReplica();
         if (!(failure instanceof AttemptFailedException attempt)) {
             result.completeExceptionally(failure);
+            return;
+        }
+        if (attempt.isOutOfMemory()
+                && request instanceof FetchBatch.Request
+                && ++outOfMemory == MAX_OUT_OF_MEMORY) {
+            result.completeExceptionally(
+                    new MlogException(ErrorCode.MESSAGE_TOO_LARGE, message(attempt)));
             return;
         }
         redirect = Optional.empty();

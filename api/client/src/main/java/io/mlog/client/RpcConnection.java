@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to one node, with any number of unanswered requests: replies are matched by request
@@ -54,7 +55,10 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
     private long lastUsedNanos;
     private String end = "the connection was closed";
     private boolean answered;
-    private boolean responseTooLarge;
+
+    /** Set if a response has exceeded the frame limit or the heap. */
+    private @Nullable Throwable responseTooLarge;
+
     private OptionalLong loginDueNanos = OptionalLong.empty();
     private boolean loggedIn;
 
@@ -267,8 +271,16 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
         if (cause instanceof ResponseFrames.Rejected rejected) {
             refusal = Optional.of(rejected.reason);
         }
-        responseTooLarge |= cause instanceof TooLongFrameException;
-        close(String.valueOf(cause.getMessage()));
+        String why = String.valueOf(cause.getMessage());
+        if (cause instanceof TooLongFrameException) {
+            responseTooLarge = new BufferOverflowException();
+        } else if (cause instanceof OutOfMemoryError) {
+            responseTooLarge = cause;
+            why =
+                    "a response does not fit into this client's memory (%s): raise its heap of %s MiB with -Xmx, or with MLOG_HEAP for an mlog command"
+                            .formatted(why, Runtime.getRuntime().maxMemory() >> 20);
+        }
+        close(why);
     }
 
     /** In TLS 1.3 a client's certificate is refused after the client has finished its handshake. */
@@ -309,9 +321,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
         return refusal.isPresent()
                 ? refusal.get()
                 : new AttemptFailedException(
-                        "the connection to " + address + " ended: " + why,
-                        true,
-                        responseTooLarge ? new BufferOverflowException() : null);
+                        "the connection to " + address + " ended: " + why, true, responseTooLarge);
     }
 
     private ByteBuf frame(long id, RpcRequest<?> request) {

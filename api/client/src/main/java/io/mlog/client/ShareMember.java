@@ -303,14 +303,20 @@ public final class ShareMember {
         private RpcResponse send(HostPort address, ShareFetch.Request request) {
             long timeoutMs = timeoutMs(address) + request.maxWaitMs();
             return caller.onLoop(() -> caller.once(address, request, timeoutMs))
-                    .exceptionally(failure ->
-                            MlogException.causeOf(failure) instanceof MlogException error
-                                    ? ErrorResponse.of(error)
-                                    : ErrorResponse.of(
-                                            ErrorCode.REQUEST_TIMED_OUT,
-                                            String.valueOf(
-                                                    MlogException.causeOf(failure).getMessage())))
+                    .exceptionally(failure -> errorOf(MlogException.causeOf(failure)))
                     .join();
+        }
+
+        private static ErrorResponse errorOf(Throwable cause) {
+            if (cause instanceof MlogException error) {
+                return ErrorResponse.of(error);
+            }
+            // Retries would use up the delivery attempts of records that this client cannot read.
+            boolean permanent =
+                    cause instanceof AttemptFailedException attempt && attempt.isOutOfMemory();
+            return ErrorResponse.of(
+                    permanent ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.REQUEST_TIMED_OUT,
+                    String.valueOf(cause.getMessage()));
         }
 
         private void take(ShareFetch.Response fetched) {

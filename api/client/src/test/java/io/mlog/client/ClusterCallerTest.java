@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -461,6 +462,32 @@ class ClusterCallerTest {
 
         assertThatThrownBy(waiting::join).hasMessageContaining("this client was closed");
         assertThatThrownBy(() -> list(caller)).hasMessage("this client was closed");
+    }
+
+    @Test
+    void aFetchThatNeverFitsTheHeapEndsAfterThreeAttempts() {
+        TopicPartition partition = new TopicPartition("t", 0);
+        logs.append(partition, "x".repeat(2000));
+        IntConsumer smallHeap =
+                bytes -> {
+                    if (bytes > 2000) {
+                        throw new OutOfMemoryError("Java heap space");
+                    }
+                };
+        var fetch = new FetchBatch.Request("t", 0, 0, 1, 1, 0, false);
+        try (var caller =
+                new ClusterCaller(
+                        "mlog-test",
+                        config(same -> same),
+                        System::nanoTime,
+                        new Random(1),
+                        UnaryOperator.identity(),
+                        smallHeap)) {
+            assertThatThrownBy(() ->
+                            caller.await(caller.leader(partition, fetch, caller.requestDeadline())))
+                    .hasMessageContaining("MLOG_HEAP");
+            assertThat(broker.received(FetchBatch.Request.class)).hasSize(3);
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +163,24 @@ class ShareMemberTest {
         assertThat(first.received(ShareGroupHeartbeat.Request.class))
                 .extracting(ShareGroupHeartbeat.Request::memberEpoch)
                 .containsExactly(0, 7, 0);
+    }
+
+    @Test
+    void recordsThatDoNotFitTheHeapAreAPermanentError() {
+        IntConsumer smallHeap =
+                bytes -> {
+                    if (bytes > 2000) {
+                        throw new OutOfMemoryError("Java heap space");
+                    }
+                };
+        var config = ConnectionConfig.builder().addresses(List.of(first.address())).build();
+        try (AdminClient small = AdminClient.connect(config, same -> same, smallHeap)) {
+            assertThat(
+                            member.acquire(small, "holder", 3, OptionalInt.empty(), Duration.ZERO)
+                                    .partitions())
+                    .extracting(each -> each.error().orElseThrow().code())
+                    .containsOnly(ErrorCode.MESSAGE_TOO_LARGE);
+        }
     }
 
     @Test
