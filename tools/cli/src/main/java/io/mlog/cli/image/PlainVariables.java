@@ -36,6 +36,7 @@ final class PlainVariables {
         kafka.find("CREATE_TOPICS")
                 .ifPresent(value -> settings.put(Settings.CREATE_TOPICS, value, "CREATE_TOPICS"));
         splitTimestampDifference(kafka);
+        ignoreProducerCompression(kafka, settings);
         if (all) {
             replicateInternalTopics(kafka, settings);
         }
@@ -62,6 +63,18 @@ final class PlainVariables {
             } else if (!settings.has(config.setting())) {
                 settings.withhold(kafka.origin(name));
             }
+        }
+    }
+
+    /** Only a producer accepts "none", so the variable comes from an application's environment. */
+    private static void ignoreProducerCompression(
+            KafkaVariables kafka, TranslatedSettings settings) {
+        String name = "COMPRESSION_TYPE";
+        if (kafka.find(name).filter("none"::equalsIgnoreCase).isPresent()) {
+            settings.warn(
+                    "%s is ignored, because 'none' is a value for producers. To store all batches without compression, set it to 'uncompressed'"
+                            .formatted(kafka.origin(name)));
+            kafka.remove(name);
         }
     }
 

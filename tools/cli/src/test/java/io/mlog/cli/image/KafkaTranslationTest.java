@@ -65,6 +65,9 @@ final class KafkaTranslationTest {
                     PLAIN THREE                                                   | advertise-addr     | b
                     PLAIN THREE                                                   | bootstrap-expect   | 3
                     PLAIN THREE KAFKA_NODE_ID=4 KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://d:1 | advertise-addr | d
+                    PLAIN KAFKA_COMPRESSION_TYPE=none                             | compression-type   | producer
+                    KAFKA_COMPRESSION_TYPE=None                                   | compression-type   | producer
+                    PLAIN KAFKA_COMPRESSION_TYPE=zstd                             | compression-type   | zstd
                     PLAIN KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=1       | node-id            | node-1
                     SASL THREE MLOG_CLUSTER_KEY=a-key-of-22-characters-or-more    | login              | required
                     SASL KAFKA_SASL_ENABLED_MECHANISMS=SCRAM-SHA-512              | plain-without-tls  | false
