@@ -192,6 +192,7 @@ export async function accessible(page) {
     const found = await page.evaluate(async () => (await axe.run({ resultTypes: ['violations'], preload: false }))
       .violations.map(rule => `${rule.id}: ${rule.nodes[0].html} ${rule.nodes[0].failureSummary}`));
     assert.deepEqual(found, []);
+    for (const dialog of await page.locator('dialog[open]').all()) assert.ok(await dialog.isVisible(), `a dialog is hidden at ${width} pixels`);
     const overflows = () => [...document.querySelectorAll('html, dialog')].some(box => box.scrollWidth > box.clientWidth);
     assert.equal(await page.evaluate(overflows), false, `wider than ${width} pixels`);
     if (process.env.CONSOLE_PICTURES) await page.screenshot({ path: `${process.env.CONSOLE_PICTURES}/${Date.now()}-${width}.png`, fullPage: true });
