@@ -3,6 +3,7 @@ package io.mlog.formats;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A valid schema with everything that it references. Immutable and thread-safe. No input makes a
@@ -46,6 +47,14 @@ public interface ParsedSchema {
      */
     default Optional<String> resolved(boolean normalize) {
         return Optional.empty();
+    }
+
+    /**
+     * The full names of the explicit map entries in {@link #canonical}. They change the message
+     * indexes of Protobuf for Java clients, but are not part of {@link #identity}.
+     */
+    default Set<String> explicitMapEntries() {
+        return Set.of();
     }
 
     /** An upper estimate of the heap that this object keeps. */

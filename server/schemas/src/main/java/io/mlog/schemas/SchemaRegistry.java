@@ -103,7 +103,11 @@ public final class SchemaRegistry {
         ambiguous = new AmbiguousSubjects(state);
         routes =
                 new Routes(
-                        () -> new Routes.Cluster(log.clusterId(), log.allowsLegacyBrokers()),
+                        () ->
+                                new Routes.Cluster(
+                                        log.clusterId(),
+                                        log.allowsLegacyBrokers(),
+                                        log.separatesMapEntries()),
                         state,
                         changes::highestReserved,
                         follower::lostIds,

@@ -57,6 +57,7 @@ final class SimulatedCluster {
     double lossRate;
     boolean otherWriter;
     boolean legacyBrokers;
+    boolean upgraded = true;
 
     /** The texts that were requested from the leader. Only the first broker has a replica. */
     int remoteReads;
@@ -351,6 +352,11 @@ final class SimulatedCluster {
 
         private Optional<Bytes> valueAt(long offset) {
             return log.stream().filter(each -> each.offset == offset).findFirst().map(Entry::value);
+        }
+
+        @Override
+        public boolean separatesMapEntries() {
+            return !upgraded;
         }
 
         @Override

@@ -435,6 +435,15 @@ final class SchemasTopic implements RegistryLog {
     }
 
     @Override
+    public boolean separatesMapEntries() {
+        MetadataImage image = broker.log().image();
+        return image.defaults().sinceBootstrap()
+                && image.links().isWritable(topicId())
+                && broker.config().settings().of(SchemaSettings.SCHEMA_REGISTRY)
+                        == SchemaSettings.Mode.AUTO;
+    }
+
+    @Override
     public boolean allowsLegacyBrokers() {
         return broker.log().image().level() < MetadataLevel.SAFEGUARDS;
     }

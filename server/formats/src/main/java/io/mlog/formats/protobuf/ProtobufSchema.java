@@ -1,5 +1,6 @@
 package io.mlog.formats.protobuf;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import io.mlog.formats.Import;
 import io.mlog.formats.Incompatibility;
 import io.mlog.formats.InvalidSchemaException;
@@ -11,6 +12,8 @@ import io.mlog.formats.protobuf.SourcePrinter.Purpose;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A Protobuf file in proto2, proto3 or an edition. Its canonical text is printed from the linked
@@ -100,6 +103,13 @@ public final class ProtobufSchema implements ParsedSchema {
     @Override
     public Optional<String> newSyntax() {
         return linked.newSyntax();
+    }
+
+    @Override
+    public Set<String> explicitMapEntries() {
+        return SourcePrinter.entriesToKeep(linked).stream()
+                .map(Descriptor::getFullName)
+                .collect(Collectors.toSet());
     }
 
     @Override

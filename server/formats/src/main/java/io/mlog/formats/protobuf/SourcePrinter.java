@@ -89,7 +89,7 @@ final class SourcePrinter {
             Linker.Linked linked, OptionPrinter options, Purpose purpose, boolean sorted) {
         SourcePrinter printer = new SourcePrinter(linked.file(), options, purpose, sorted);
         if (purpose == Purpose.STORAGE) {
-            printer.keepEntries(linked.explicitEntries());
+            printer.keptEntries.addAll(entriesToKeep(linked));
         }
         printer.file();
         String text = printer.out.toString();
@@ -109,7 +109,10 @@ final class SourcePrinter {
      * Java clients count the messages that the text declares, so an explicit entry stays if another
      * message follows it. Elsewhere it becomes a map, because protoc rejects explicit entries.
      */
-    private void keepEntries(Set<String> explicit) {
+    static List<Descriptor> entriesToKeep(Linker.Linked linked) {
+        FileDescriptor file = linked.file();
+        Set<String> explicit = linked.explicitEntries();
+        List<Descriptor> kept = new ArrayList<>();
         int prefixChars = file.getPackage().isEmpty() ? 0 : file.getPackage().length() + 1;
         for (Descriptor message : MessageTypes.declaredIn(file)) {
             List<Descriptor> entries = new ArrayList<>();
@@ -117,11 +120,12 @@ final class SourcePrinter {
                 if (explicit.contains(nested.getFullName().substring(prefixChars))) {
                     entries.add(nested);
                 } else if (!nested.toProto().getOptions().getMapEntry()) {
-                    keptEntries.addAll(entries);
+                    kept.addAll(entries);
                     entries.clear();
                 }
             }
         }
+        return kept;
     }
 
     private void findGroups(List<FieldDescriptor> extensions) {

@@ -141,6 +141,7 @@ final class Candidate {
 
     private Optional<Version> otherSpelling(List<Version> newestFirst, int words) {
         int canonicalWords = given.withText(parsed().canonical()).wordsHash();
+        List<Version> withOtherEntries = new ArrayList<>();
         for (int i = 0; i < newestFirst.size(); i++) {
             StoredSchema each = newestFirst.get(i).schema();
             boolean promising =
@@ -149,10 +150,32 @@ final class Candidate {
                             || each.wordsHash() == words
                             || each.wordsHash() == canonicalWords;
             if (promising && isSpellingOf(each) && fits(each)) {
-                return Optional.of(newestFirst.get(i));
+                if (!differsInMapEntries(each)) {
+                    return Optional.of(newestFirst.get(i));
+                }
+                withOtherEntries.add(newestFirst.get(i));
             }
         }
-        return Optional.empty();
+        return withOtherEntries.stream().findFirst();
+    }
+
+    /**
+     * Whether a registration may return the ID of this equal schema. A Java producer counts its
+     * explicit map entries in the message indexes, so the text that consumers get must have them
+     * too.
+     */
+    boolean mayShareIdWith(StoredSchema schema) {
+        return !differsInMapEntries(schema)
+                || parsed().explicitMapEntries().isEmpty()
+                || scope.settingsOf(subject).mode() != EffectiveSettings.Mode.READWRITE;
+    }
+
+    private boolean differsInMapEntries(StoredSchema schema) {
+        return scope.cluster().separatesMapEntries()
+                && given.type().equals(SchemaText.PROTOBUF)
+                && !given.text().equals(textOf(schema).text())
+                && !parsed().explicitMapEntries()
+                        .equals(scope.parsed().of(schema).explicitMapEntries());
     }
 
     private boolean fits(StoredSchema schema) {
@@ -195,6 +218,7 @@ final class Candidate {
                         similar(canonical).stream()
                                 .limit(MAX_SEARCHED_TEXTS)
                                 .filter(this::isSameAs)
+                                .filter(this::mayShareIdWith)
                                 .findFirst());
     }
 

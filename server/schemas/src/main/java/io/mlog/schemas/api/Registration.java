@@ -63,7 +63,9 @@ final class Registration {
                 Inheritance.changesOnlyContract(body)
                         ? previous.filter(wanted::contains)
                                 .filter(latest -> candidate.isSameAs(latest.schema()))
-                        : candidate.among(wanted);
+                        : candidate
+                                .among(wanted)
+                                .filter(found -> candidate.mayShareIdWith(found.schema()));
         if (existing.isPresent()) {
             return unchanged(existing.get());
         }

@@ -57,6 +57,13 @@ public interface RegistryLog {
      */
     boolean allowsLegacyBrokers();
 
+    /**
+     * Whether an explicit Protobuf map entry may get another ID than its {@code map} field. Release
+     * 0.2.0 stored both as a map, so an upgraded cluster cannot distinguish them. A read-only
+     * registry cannot add an ID.
+     */
+    boolean separatesMapEntries();
+
     /** Whether the cluster has a topic with that name. */
     boolean hasTopic(String name);
 
