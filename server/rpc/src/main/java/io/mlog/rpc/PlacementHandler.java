@@ -101,14 +101,26 @@ final class PlacementHandler {
         call.answerWhenDone(
                 services.placement()
                         .elect(
+                                call.caller(),
                                 request.unclean() ? Election.UNCLEAN : Election.PREFERRED,
                                 partitions),
                 done -> elected(partitions, done, call));
     }
 
     void leave(LeaveCluster.Request request, Call call) {
+        // A client repeats the request to follow the progress, which is not audited again.
+        boolean begins =
+                services.topics()
+                        .metadata()
+                        .broker(request.node())
+                        .filter(broker -> !broker.leaving())
+                        .isPresent();
+        CompletableFuture<LeaveProgress> step =
+                services.placement().leave(request.node(), request.fewerReplicas());
         call.answerWhenDone(
-                services.placement().leave(request.node(), request.fewerReplicas()),
+                begins
+                        ? call.caller().audited("decommission", "broker " + request.node(), step)
+                        : step,
                 progress ->
                         new LeaveCluster.Response(
                                 request.node(), phase(progress.phase()), progress.partitions()));
@@ -116,7 +128,12 @@ final class PlacementHandler {
 
     void cancelLeave(CancelLeave.Request request, Call call) {
         call.answerWhenDone(
-                services.placement().cancelLeave(request.node()), CancelLeave.Response::new);
+                call.caller()
+                        .audited(
+                                "cancel decommission",
+                                "broker " + request.node(),
+                                services.placement().cancelLeave(request.node())),
+                CancelLeave.Response::new);
     }
 
     private static LeaveCluster.Phase phase(LeaveProgress.Phase phase) {

@@ -3,8 +3,10 @@ package io.mlog.services;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
+import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -41,6 +43,17 @@ public interface PlacementService {
      */
     CompletableFuture<List<PartitionResult>> elect(
             Election election, List<TopicPartition> partitions);
+
+    /** Elects leaders for a client, and writes an audit event for each named topic. */
+    default CompletableFuture<List<PartitionResult>> elect(
+            Caller caller, Election election, List<TopicPartition> partitions) {
+        String what = election.name().toLowerCase(Locale.ROOT) + " election";
+        CompletableFuture<List<PartitionResult>> results = elect(election, partitions);
+        for (String topic : partitions.stream().map(TopicPartition::topic).distinct().toList()) {
+            results = caller.audited(what, Caller.resource(ResourceType.TOPIC, topic), results);
+        }
+        return partitions.isEmpty() ? caller.audited(what, "all topics", results) : results;
+    }
 
     /**
      * Continues the removal of a node from the cluster, as far as possible now; call it again until

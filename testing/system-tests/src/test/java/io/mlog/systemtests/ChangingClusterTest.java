@@ -94,6 +94,12 @@ class ChangingClusterTest {
                         "2 partitions would have too few in-sync replicas for acks=all");
         Ran smaller = run("cluster", "leave", "--node", "node-3", "--fewer-replicas").ok();
         assertThat(smaller.out()).contains("node-3 has left the cluster");
+        Await.until(
+                LIMIT,
+                "the audit event",
+                () ->
+                        (cluster.node(1).process().output() + cluster.node(2).process().output())
+                                .contains("\"what\":\"decommission\",\"on\":\"broker node-3\""));
         assertGone("node-3", 1);
     }
 

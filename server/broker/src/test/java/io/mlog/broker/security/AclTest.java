@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.ListTransactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -19,6 +22,7 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -197,6 +201,21 @@ final class AclTest {
                     .contains(
                             line("would-refuse", "ann", "CREATE", "topic fresh"),
                             line("would-refuse", "ann", "WRITE", "topic fresh"));
+        }
+    }
+
+    @Test
+    void electionsAreAuditedInBothProtocols() throws Exception {
+        try (var broker = withAnn("on");
+                Wire json = broker.plain()) {
+            broker.admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            json.logIn("admin", SecuredBroker.password("admin"));
+            json.ask(new ElectLeaders.Request(Optional.of("orders"), OptionalInt.empty(), true));
+
+            assertThat(broker.audit.lines())
+                    .contains(
+                            line("changed", "admin", "preferred election", "all topics"),
+                            line("changed", "admin", "unclean election", "topic orders"));
         }
     }
 

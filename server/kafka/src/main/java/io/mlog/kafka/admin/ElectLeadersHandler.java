@@ -59,7 +59,8 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
                 ServiceFutures.settleChange(
                         () -> {
                             call.caller().requireCluster(Operation.ALTER);
-                            return placement.elect(request.election(), answer.wanted);
+                            return placement.elect(
+                                    call.caller(), request.election(), answer.wanted);
                         },
                         answer::filled,
                         refusal -> answer.refused(refusal, call.version())));
