@@ -159,7 +159,7 @@ public final class Switches implements AutoCloseable {
         Set<String> selected = new TreeSet<>();
         for (String pattern : patterns) {
             List<String> matches =
-                    all.stream().filter(new TopicFilter(List.of(pattern), List.of())).toList();
+                    all.stream().filter(TopicFilter.among(all, List.of(pattern))).toList();
             if (matches.isEmpty()) {
                 throw invalid(
                         "the regular expression '%s' matches no topic of link %s, which has %s"

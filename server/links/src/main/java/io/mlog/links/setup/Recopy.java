@@ -26,7 +26,11 @@ public record Recopy(FeatureContext context, Sources sources) {
     public RecopyLink.Response recopy(RecopyLink.Request request) {
         MetadataImage image = context.log().image();
         Link link = image.links().existing(request.name());
-        TopicFilter filter = new TopicFilter(request.topics(), List.of());
+        List<String> all =
+                image.links().topicsOf(link.name()).stream()
+                        .map(topic -> image.topic(topic.id()).orElseThrow().name())
+                        .toList();
+        TopicFilter filter = TopicFilter.among(all, request.topics());
         Map<String, LinkedTopic> stopped = new TreeMap<>();
         image.links().topicsOf(link.name()).stream()
                 .filter(topic -> !topic.stopped().isEmpty())

@@ -23,6 +23,19 @@ public final class TopicFilter implements Predicate<String> {
         this.exclude = exclude.stream().map(TopicFilter::compile).toList();
     }
 
+    /**
+     * Selects some of a link's topics for an operation. A pattern that is the name of one of them
+     * selects only that topic, so that a suggested failover of {@code orders.eu} does not include
+     * {@code orders-eu}.
+     */
+    public static TopicFilter among(List<String> topics, List<String> patterns) {
+        return new TopicFilter(
+                patterns.stream()
+                        .map(text -> topics.contains(text) ? text.replace(".", "\\.") : text)
+                        .toList(),
+                List.of());
+    }
+
     @Override
     public boolean test(String topic) {
         return (include.isEmpty() || include.stream().anyMatch(it -> it.matches(topic)))

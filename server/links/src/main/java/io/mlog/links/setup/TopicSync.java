@@ -242,7 +242,7 @@ public final class TopicSync implements LinkTask {
             return addsTopics
                     ? Optional.empty()
                     : Optional.of(
-                            "topic '%1$s' has appeared on the source since the cutover: move its clients to this cluster, or copy it with 'mlog link alter %2$s --topics %1$s'"
+                            "topic '%1$s' has appeared on the source since the cutover: move its clients to this cluster, or copy it with 'mlog link alter %2$s --topics %1$s', which replaces the link's earlier --topics"
                                     .formatted(topic.name(), link.name()));
         }
 
