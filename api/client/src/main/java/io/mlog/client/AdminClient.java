@@ -122,6 +122,8 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Creates a client for a program that limits the memory of responses.
      *
+     * <p>For mlog's own modules; not part of the stable API.
+     *
      * @param beforeResponse gets the size of each response in bytes before the client allocates it;
      *     called on the client's I/O thread. If it throws {@link io.mlog.model.MlogException}, the
      *     requests in flight on that connection fail.

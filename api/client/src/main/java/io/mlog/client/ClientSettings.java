@@ -207,7 +207,11 @@ public final class ClientSettings {
         return Map.copyOf(all);
     }
 
-    /** Returns the settings for which {@link #linkProperties} returned these properties. */
+    /**
+     * Returns the settings for which {@link #linkProperties} returned these properties.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
     public static ClientSettings ofLinkProperties(Map<String, String> properties) {
         return KafkaClientFile.of(properties, "the link's properties");
     }

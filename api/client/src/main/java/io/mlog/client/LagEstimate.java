@@ -23,7 +23,11 @@ public record LagEstimate(
     /** Neither has a group that has not committed for this long. */
     private static final long ABANDONED_MS = 24 * 3_600_000;
 
-    /** Returns an order that starts with the groups that are most likely to have findings. */
+    /**
+     * Returns an order that starts with the groups that are most likely to have findings.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
     public static Comparator<LagEstimate> mostSuspiciousFirst() {
         long nowMs = System.currentTimeMillis();
         return Comparator.comparing((LagEstimate each) -> each.isSuspicious(nowMs))

@@ -34,6 +34,8 @@ import java.util.stream.Collectors;
  *     rest = replay.step(Replay.Action.SEND, rest).rest();
  * }
  * }</pre>
+ *
+ * <p>For mlog's own modules; not part of the stable API.
  */
 public final class Replay {
     private final AdminClient admin;

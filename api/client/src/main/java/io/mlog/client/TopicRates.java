@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Computes write rates from two results of {@link Inspector#topics}. */
+/**
+ * Computes write rates from two results of {@link Inspector#topics}.
+ *
+ * <p>For mlog's own modules; not part of the stable API.
+ */
 public final class TopicRates {
     private TopicRates() {}
 

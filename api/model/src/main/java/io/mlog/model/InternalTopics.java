@@ -31,7 +31,11 @@ public final class InternalTopics {
         return NAMES.contains(topic);
     }
 
-    /** Whether the topic is an internal topic, or has the default name of the schemas topic. */
+    /**
+     * Whether the topic is an internal topic, or has the default name of the schemas topic.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
     public static boolean storesClusterState(String topic) {
         return contains(topic) || topic.equals(InternalTopic.SCHEMAS.defaultName());
     }

@@ -42,7 +42,11 @@ public record Finding(
         return of(NOTE, FindingCause.NOT_CHECKED, "cluster", "", 0, sentence);
     }
 
-    /** Returns this finding with another number of affected partitions. */
+    /**
+     * Returns this finding with another number of affected partitions.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
     public Finding withPartitions(int count) {
         return new Finding(level, cause, about, name, count, sentence);
     }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A part of a record that a filter expression compares or a column shows: {@code key}, {@code
  * value}, {@code header.NAME}, {@code key.PATH} or {@code value.PATH}. Any other name is a path in
  * the value. Immutable.
+ *
+ * <p>For mlog's own modules; not part of the stable API.
  */
 public final class RecordField {
     private static final int PREVIEW_CHARS = 200;

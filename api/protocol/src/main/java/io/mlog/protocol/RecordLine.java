@@ -16,7 +16,11 @@ import java.util.Set;
  * @param partition the source or target partition; empty if the line has none
  */
 public record RecordLine(OptionalInt partition, NewRecord record) {
-    /** The fields that mlog prints about a record, but that are not part of it. */
+    /**
+     * The fields that mlog prints about a record, but that are not part of it.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
     public static final Set<String> OUTPUT_FIELDS =
             Set.of(
                     "offset",
@@ -41,6 +45,8 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
     /**
      * Like {@link #read}, but also accepts the objects of {@code kcat -J} and {@code rpk topic
      * consume}. Their topic, broker and timestamp type are ignored.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
      */
     public static Optional<RecordLine> readFromAnyTool(Bytes object) {
         return RecordLineReader.read(object, true);

@@ -6,7 +6,11 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 
-/** Writes certificates and keys as PEM text, which Kafka's client accepts instead of files. */
+/**
+ * Writes certificates and keys as PEM text, which Kafka's client accepts instead of files.
+ *
+ * <p>For mlog's own modules; not part of the stable API.
+ */
 public final class Pem {
     private Pem() {}
 

@@ -38,7 +38,27 @@ final class PublicApi {
     /** Public only because the project's own modules share them. */
     private static final Pattern INTERNAL =
             Pattern.compile(
-                    "io\\.mlog\\.protocol\\.(text\\..*|JsonErrors|JsonTree|tls\\.WrongPasswordException)");
+                    """
+                    io\\.mlog\\.(client\\.(Replay|TopicRates)
+                    | model\\.(InternalTopic|ReplayGroups)
+                    | protocol\\.(text\\..*|JsonErrors|JsonTree|RecordField)
+                    | protocol\\.tls\\.(Pem|WrongPasswordException))(\\$.*)?
+                    """,
+                    Pattern.COMMENTS);
+
+    /** The same for single members, by their lines. */
+    private static final Pattern INTERNAL_MEMBERS =
+            Pattern.compile(
+                    """
+                    \\.(AdminClient:.*\\sconnect\\(.*IntConsumer
+                    | ClientSettings:.*\\sofLinkProperties\\(
+                    | Finding:.*\\swithPartitions\\(
+                    | InternalTopics:.*\\sstoresClusterState\\(
+                    | LagEstimate:.*\\smostSuspiciousFirst\\(
+                    | RecordFilter:.*\\sdecoded\\(.*Function
+                    | RecordLine:.*\\s(readFromAnyTool|OUTPUT_FIELDS))
+                    """,
+                    Pattern.COMMENTS);
 
     private final SortedSet<String> lines = new TreeSet<>();
 
@@ -54,6 +74,7 @@ final class PublicApi {
                 api.add(Class.forName(name.substring(0, name.length() - 6), false, loader));
             }
         }
+        api.lines.removeIf(INTERNAL_MEMBERS.asPredicate());
         return api.lines;
     }
 
