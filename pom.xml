@@ -179,6 +179,10 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-core</artifactId>
         <version>${prometheus.version}</version>
+        <exclusions>
+          <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-tracer-otel</artifactId></exclusion>
+          <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-tracer-otel-agent</artifactId></exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
@@ -205,6 +209,12 @@
         <artifactId>scalecube-cluster</artifactId>
         <version>${scalecube.version}</version>
       </dependency>
+      <!-- A newer patch release than scalecube asks for. -->
+      <dependency>
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>3.7.19</version>
+      </dependency>
       <dependency>
         <groupId>com.google.code.findbugs</groupId>
         <artifactId>jsr305</artifactId>
@@ -229,7 +239,7 @@
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.12</version>
+        <version>1.1.10.13</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -558,7 +568,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <executions>
               <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
               <execution><id>report</id><phase>test</phase><goals><goal>report</goal></goals></execution>

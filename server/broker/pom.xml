@@ -49,14 +49,6 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-shares</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-tiering</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
       <artifactId>mlog-cluster</artifactId>
     </dependency>
     <dependency>
@@ -70,10 +62,6 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-inspection</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-schemas</artifactId>
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -113,6 +101,9 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
+      <exclusions>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -39,6 +39,7 @@
         <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet-jvm</artifactId></exclusion>
         <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet</artifactId></exclusion>
         <exclusion><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId></exclusion>
+        <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>

@@ -32,10 +32,6 @@
       <artifactId>mlog-protocol</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-fixtures</artifactId>
       <scope>test</scope>

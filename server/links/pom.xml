@@ -45,10 +45,6 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-groups</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
       <artifactId>mlog-protocol</artifactId>
     </dependency>
     <dependency>
@@ -58,10 +54,6 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-inspection</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
