@@ -138,7 +138,7 @@ public final class Contexts {
 
     /** Stores the flags of {@link BrokerOptions#forContext} under a name. */
     public void add(String name, Map<String, String> flags, boolean replace) throws IOException {
-        requireOwnFile(name);
+        rejectOtherSpelling(name);
         if (!replace && Files.exists(file(name))) {
             throw new IllegalArgumentException(
                     "context '%s' already exists: add --replace to overwrite it".formatted(name));
@@ -156,7 +156,7 @@ public final class Contexts {
         if (name.equals(NONE)) {
             Files.deleteIfExists(selection());
         } else {
-            requireOwnFile(name);
+            rejectOtherSpelling(name);
             var _ = read(name);
             write(selection(), name + "\n");
         }
@@ -164,7 +164,7 @@ public final class Contexts {
 
     /** Deletes a context, but not the files that it names. */
     public void delete(String name) throws IOException {
-        requireOwnFile(name);
+        rejectOtherSpelling(name);
         if (selected().equals(Optional.of(name))) {
             throw new IllegalArgumentException(
                     "context '%s' is selected: first run 'mlog context use' with another name, or with none"
@@ -189,13 +189,12 @@ public final class Contexts {
     /**
      * On a file system that ignores letter case, {@code Prod} would name the file of {@code prod}.
      */
-    private void requireOwnFile(String name) throws IOException {
-        for (String other : Files.exists(file(name)) ? names() : List.<String>of()) {
-            if (!other.equals(name)
-                    && other.equalsIgnoreCase(name)
-                    && Files.isSameFile(file(other), file(name))) {
+    private void rejectOtherSpelling(String name) throws IOException {
+        List<String> names = names();
+        for (String other : names) {
+            if (other.equalsIgnoreCase(name) && !names.contains(name)) {
                 throw new IllegalArgumentException(
-                        "this file system does not distinguish '%s' from the context '%s': use that spelling, or another name"
+                        "'%s' differs from the context '%s' only in letter case: use that spelling, or another name"
                                 .formatted(name, other));
             }
         }

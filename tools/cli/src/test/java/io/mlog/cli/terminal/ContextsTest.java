@@ -65,14 +65,8 @@ final class ContextsTest {
     }
 
     @Test
-    void anotherSpellingOfTheSameFileNeitherReplacesNorDeletesAContext() throws IOException {
+    void anotherLetterCaseNeitherReplacesNorDeletesAContext() throws IOException {
         Map<String, String> flags = Map.of("addrs", "127.0.0.1:2");
-        if (Files.notExists(stored("PROD.properties"))) {
-            contexts().add("PROD", flags, false);
-            contexts().delete("PROD");
-            // Imitates a file system that ignores letter case.
-            Files.createLink(stored("PROD.properties"), stored("prod.properties"));
-        }
 
         assertThatThrownBy(() -> contexts().add("PROD", flags, true))
                 .hasMessageContaining("'prod'");
