@@ -1,20 +1,28 @@
 package io.mlog.systemtests.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.ObservedTopic;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Carries out a schedule against a cluster: each fault for its time, then all is made well again,
  * and after the calm every writer and every job must get on. One thread.
  */
 final class ChaosRun {
+    private static final Duration CHECK_EVERY = Duration.ofMinutes(1);
+    private static final Duration CHECK_LIMIT = Duration.ofMinutes(2);
+
     private final FaultyCluster cluster;
+    private final Path store;
     private final ObservedTopic topic;
     private final Stage stage;
     private final List<Job> jobs;
@@ -24,9 +32,11 @@ final class ChaosRun {
     private final SecretChanges secrets;
     private final Map<String, Integer> counts = new TreeMap<>();
     private Duration longestRecovery = Duration.ZERO;
+    private Duration nextCheck = CHECK_EVERY;
 
-    ChaosRun(FaultyCluster cluster, ObservedTopic topic, List<Job> jobs) {
-        this.cluster = cluster;
+    ChaosRun(Clusters clusters, ObservedTopic topic, List<Job> jobs) {
+        this.cluster = clusters.main();
+        this.store = clusters.store();
         this.topic = topic;
         this.stage = new Stage(cluster, topic, jobs);
         this.jobs = jobs;
@@ -36,31 +46,44 @@ final class ChaosRun {
         this.secrets = new SecretChanges(stage);
     }
 
-    /**
-     * Begins steps until the duration is over and no job needs more, or until the topic has a
-     * violation.
-     */
-    void run(Schedule schedule, Duration duration) throws Exception {
-        while ((stage.passed().compareTo(duration) < 0
-                        || jobs.stream().anyMatch(Job::needsMoreFaults))
-                && topic.violations().isEmpty()) {
+    /** Injects faults while the condition is true, and samples the watched brokers after each. */
+    void runWhile(BooleanSupplier condition, Schedule schedule, List<ResourceWatch> watches)
+            throws Exception {
+        while (condition.getAsBoolean()) {
             injectAndRecover(schedule.next());
+            if (!isBefore(nextCheck)) {
+                for (Job job : jobs) {
+                    job.check(CHECK_LIMIT);
+                    stage.tell(job.toString());
+                }
+                nextCheck = stage.passed().plus(CHECK_EVERY);
+            }
+            for (ResourceWatch watch : watches) {
+                stage.tell(watch.sample());
+            }
         }
+    }
+
+    /** Whether the faults began less than this time ago. */
+    boolean isBefore(Duration time) {
+        return stage.passed().compareTo(time) < 0;
+    }
+
+    boolean hasUnfinishedJobs() {
+        return jobs.stream().anyMatch(Job::needsMoreFaults);
     }
 
     /**
      * Runs a fixed number of steps, so that the speed of the machine does not select the faults.
      */
     void run(Schedule schedule, int steps) throws Exception {
-        for (int i = 0; i < steps && topic.violations().isEmpty(); i++) {
+        for (int i = 0; i < steps; i++) {
             injectAndRecover(schedule.next());
         }
         Await.until(
                 Duration.ofMinutes(3),
                 "the jobs to process their input",
-                () ->
-                        !topic.violations().isEmpty()
-                                || jobs.stream().noneMatch(Job::needsMoreFaults));
+                () -> !hasUnfinishedJobs());
     }
 
     private void injectAndRecover(Step step) throws Exception {
@@ -70,6 +93,7 @@ final class ChaosRun {
         TimeUnit.MILLISECONDS.sleep(step.calm().toMillis());
         Duration took = stage.awaitProgressWithJob();
         longestRecovery = took.compareTo(longestRecovery) > 0 ? took : longestRecovery;
+        assertThat(topic.violations()).isEmpty();
     }
 
     private void carryOut(Step step) throws Exception {
@@ -113,6 +137,12 @@ final class ChaosRun {
                 disks.swap(step, node, stage.neighbour(node, neighbour));
             }
             case Fault.OldCopy(Target target) -> disks.putBackOld(step, stage.resolve(target));
+            case Fault.Unbalance(Target target) -> {
+                int node = stage.resolve(target);
+                stage.begin(step, "replicas and leaders are moved off node-" + node);
+                BalancedJob.unbalance(cluster, node);
+            }
+            case Fault.StoreOutage() -> disks.hideStore(step, store);
             case Fault.RenewCertificates() -> secrets.renewCertificates(step);
             case Fault.ReplaceKey(Target killed) -> secrets.replaceKey(step, stage.resolve(killed));
         }

@@ -12,17 +12,18 @@ import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.ObservedTopic;
+import io.mlog.systemtests.history.Trend;
 import io.mlog.systemtests.history.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,8 +40,11 @@ class ChaosTest {
     private static final Duration DURATION =
             Scale.of(Duration.ofSeconds(45), Duration.ofMinutes(2));
     private static final Duration EVERY = Duration.ofMillis(Scale.of(100, 4));
-    private static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final String ELECTION_WAIT_MS = "3000";
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** A shorter run ends before the caches and thread pools have their steady size. */
+    private static final Duration CHECK_GROWTH_FROM = Duration.ofMinutes(10);
+
     private static final String TOPIC = "chaos";
     private static final int PARTITIONS = 2;
     private static final int QUEUE_RECORDS = Scale.of(2_000, 200_000);
@@ -73,76 +77,103 @@ class ChaosTest {
         Path folder = Checkout.root().resolve("testing/system-tests/target/chaos/" + seed);
         delete(folder);
         System.out.printf("chaos: seed %d, %s, for %s%n", seed, PACE, duration);
-        try (FaultyCluster cluster = FaultyCluster.onDisks(folder, 3)) {
-            cluster.logTo(folder);
-            for (int node : cluster.nodes()) {
-                cluster.node(node).flag("--election-wait-ms", ELECTION_WAIT_MS);
-            }
-            if (!System.getProperty("mlog.chaos.secure", "").isEmpty()) {
-                cluster.secure(folder.resolve("secure"));
-            }
-            cluster.start();
+        List<Violation> growth;
+        try (FaultyCluster cluster = FaultyCluster.onDisks(folder, 3);
+                FaultyCluster standby = FaultyCluster.in(folder.resolve("standby"), 1)) {
+            Clusters clusters = new Clusters(folder, cluster, standby);
+            clusters.start(!System.getProperty("mlog.chaos.secure", "").isEmpty());
             try (ObservedTopic topic =
                     ObservedTopic.create(cluster.processes(), TOPIC, PARTITIONS)) {
                 topic.write(new KafkaSink(cluster.addresses(), TOPIC), EVERY);
                 topic.write(new MlogSink(cluster.addresses(), TOPIC), EVERY);
                 topic.readCopies();
                 topic.tail();
-                playWithJobs(seed, cluster, duration, topic);
+                growth = playWithJobs(seed, clusters, duration, topic);
+            } catch (Exception | AssertionError e) {
+                clusters.saveEvidence(e);
+                throw new AssertionError(
+                        "seed %d, evidence in %s: %s".formatted(seed, folder, e), e);
             }
+
+            clusters.stopAndVerify(finalLimit(duration));
         }
+        assertThat(growth).as("seed %d, evidence in %s", seed, folder).isEmpty();
         delete(folder);
     }
 
-    private static void playWithJobs(
-            long seed, FaultyCluster cluster, Duration duration, ObservedTopic topic)
-            throws Exception {
+    /** The final checks read all data, so their time limit grows with the duration. */
+    private static Duration finalLimit(Duration duration) {
+        return LIMIT.plus(duration.dividedBy(6));
+    }
+
+    /** Fails for lost or wrong data. Growth is returned, so that all other checks still run. */
+    private static List<Violation> playWithJobs(
+            long seed, Clusters clusters, Duration duration, ObservedTopic topic) throws Exception {
         int records =
                 Integer.parseInt(
                         System.getProperty("mlog.chaos.records", Integer.toString(QUEUE_RECORDS)));
         if (records < 1) {
             throw new IllegalArgumentException("the queue needs at least 1 record, not " + records);
         }
+        FaultyCluster cluster = clusters.main();
         // One after the other: a cold cluster on two cores is slow to start both.
-        try (CopyJob copy = CopyJob.start(cluster, topic)) {
+        try (SchemaJob schemas = new SchemaJob(clusters, LIMIT);
+                Job copy = CopyJob.start(clusters, topic, schemas)) {
             copy.awaitProgress(LIMIT);
-            try (QueueJob queue = QueueJob.start(cluster, seed, records, duration)) {
+            try (QueueJob queue = QueueJob.start(cluster, schemas, seed, records, duration);
+                    Job direct = new BalancedJob(clusters, cluster, BalancedJob.DIRECT);
+                    Job linked = new BalancedJob(clusters, clusters.standby(), BalancedJob.LINKED);
+                    Job links = new LinkJob(clusters, TOPIC, LIMIT)) {
+                schemas.startInvalidRecords();
                 queue.awaitProgress(LIMIT);
+                BalancedJob.unbalance(cluster, 3);
                 System.out.printf(
                         "chaos: the faults begin at %.1f s in the histories of the queue%n",
                         queue.passed().toMillis() / 1e3);
-                List<Job> jobs = List.of(copy, queue);
-                Schedule schedule = new Schedule(seed, PACE, possible(cluster));
-                play(seed, new ChaosRun(cluster, topic, jobs), schedule, duration, topic);
-                judge(seed, jobs);
+                List<Job> jobs = List.of(copy, queue, schemas, direct, linked, links);
+                ChaosRun run = new ChaosRun(clusters, topic, jobs);
+                List<Violation> growth = play(seed, clusters, run, duration);
+                System.out.println("chaos: " + run.summary());
+                assertThat(topic.judge(finalLimit(duration))).isEmpty();
+                for (Job job : jobs) {
+                    assertThat(job.judge(finalLimit(duration))).as("%s", job).isEmpty();
+                    System.out.println("chaos: " + job);
+                }
+                return growth;
             }
         }
     }
 
-    private static void judge(long seed, List<Job> jobs) throws Exception {
-        List<Violation> violations = new ArrayList<>();
-        for (Job job : jobs) {
-            violations.addAll(job.judge(LIMIT));
-            System.out.println("chaos: seed " + seed + ": " + job);
+    /** Injects the faults, and returns any growth in the brokers' use of resources. */
+    private static List<Violation> play(
+            long seed, Clusters clusters, ChaosRun run, Duration duration) throws Exception {
+        Predicate<Fault> possible = possible(clusters.main());
+        Schedule schedule = new Schedule(seed, PACE, possible);
+        BooleanSupplier unfinished = () -> run.isBefore(duration) || run.hasUnfinishedJobs();
+        ResourceWatch standby =
+                new ResourceWatch("standby", clusters.standby().node(1), clusters.folder());
+        if (Launch.CI_SCALE) {
+            run.run(schedule, CI_FAULTS.size());
+        } else if (duration.compareTo(CHECK_GROWTH_FROM) < 0
+                || System.getProperty("mlog.chaos.faults") != null) {
+            run.runWhile(unfinished, schedule, List.of());
+        } else {
+            run.runWhile(() -> run.isBefore(duration.dividedBy(2)), schedule, List.of(standby));
+            System.out.println("chaos: node-3 is not restarted from now on");
+            ResourceWatch survivor =
+                    new ResourceWatch("node-3", clusters.main().node(3), clusters.folder());
+            List<ResourceWatch> watches = List.of(survivor, standby);
+            run.runWhile(
+                    () -> unfinished.getAsBoolean() || !survivor.hasEnoughSamples(),
+                    new Schedule(seed + 1, PACE, possible.and(Fault::sparesNode3)),
+                    watches);
+            List<Trend> trends =
+                    watches.stream().flatMap(watch -> watch.trends().stream()).toList();
+            trends.forEach(trend -> System.out.println("chaos: " + trend));
+            return trends.stream().flatMap(trend -> trend.growth().stream()).toList();
         }
-        violations.forEach(each -> System.out.println("chaos: seed " + seed + ": " + each));
-        assertThat(violations).as("what seed %d did to the jobs", seed).isEmpty();
-    }
-
-    private static void play(
-            long seed, ChaosRun run, Schedule schedule, Duration duration, ObservedTopic topic)
-            throws Exception {
-        try {
-            if (Launch.CI_SCALE) {
-                run.run(schedule, CI_FAULTS.size());
-            } else {
-                run.run(schedule, duration);
-            }
-        } catch (AssertionError e) {
-            throw new AssertionError("seed " + seed + ", " + e.getMessage(), e);
-        }
-        assertThat(topic.judge(LIMIT)).as("what seed %d did", seed).isEmpty();
-        System.out.println("chaos: seed " + seed + ": " + run.summary());
+        System.out.println("chaos: this run does not check for growth; " + standby.sample());
+        return List.of();
     }
 
     /** With {@code -Dmlog.chaos.faults=FullDisk,HangingDisk} only those are. */

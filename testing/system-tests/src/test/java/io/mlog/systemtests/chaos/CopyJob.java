@@ -1,5 +1,7 @@
 package io.mlog.systemtests.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -7,6 +9,7 @@ import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.history.JobHistory;
 import io.mlog.systemtests.history.JobHistory.Copied;
 import io.mlog.systemtests.history.Violation;
+import io.mlog.systemtests.history.Violation.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
  * Copies a topic exactly once while things go wrong: a {@link CopyWorker} and an {@link
  * OutputReader} on threads of their own, and the verdict on what they did. One thread.
  */
-final class CopyJob implements Job, AutoCloseable {
+final class CopyJob implements Job {
     static final String OUTPUT = "copied";
     static final String GROUP = "copiers";
     static final String TRANSACTIONAL_ID = "copier";
@@ -35,6 +38,7 @@ final class CopyJob implements Job, AutoCloseable {
     static final String STATE = "__transaction_state";
 
     private final FaultyCluster cluster;
+    private final FaultyCluster standby;
     private final ObservedTopic input;
     private final JobHistory history = new JobHistory();
     private final ExecutorService threads =
@@ -42,37 +46,43 @@ final class CopyJob implements Job, AutoCloseable {
                     Thread.ofPlatform().daemon().name("copy-job-", 0).factory());
     private final CopyWorker worker;
     private final OutputReader reader;
+    private final LateReader lateReader;
     private final Future<?> working;
     private final Future<?> reading;
 
-    private CopyJob(FaultyCluster cluster, ObservedTopic input) {
-        this.cluster = cluster;
+    private CopyJob(Clusters clusters, ObservedTopic input, SchemaJob schemas) throws Exception {
+        this.cluster = clusters.main();
+        this.standby = clusters.standby();
+        this.lateReader = new LateReader(cluster.addresses());
         this.input = input;
-        this.worker = new CopyWorker(cluster.addresses(), input.name(), history);
+        this.worker = new CopyWorker(cluster.addresses(), input.name(), history, schemas);
         this.reader = new OutputReader(cluster.addresses(), partitions(OUTPUT), history::read);
         this.working = threads.submit(worker);
         this.reading = threads.submit(reader);
     }
 
     /** Creates the output, and begins. */
-    static CopyJob start(FaultyCluster cluster, ObservedTopic input) throws Exception {
-        try (Admin admin = KafkaClients.admin(cluster.addresses())) {
-            short replicas = (short) cluster.nodes().size();
-            admin.createTopics(List.of(new NewTopic(OUTPUT, input.partitions(), replicas)))
+    static CopyJob start(Clusters clusters, ObservedTopic input, SchemaJob schemas)
+            throws Exception {
+        try (Admin admin = KafkaClients.admin(clusters.main().addresses())) {
+            int replicas = clusters.main().nodes().size();
+            NewTopic output =
+                    Tiering.topic(OUTPUT, input.partitions(), replicas, SchemaJob.VALIDATED);
+            admin.createTopics(List.of(output, CompactedOutput.topic(input.partitions(), replicas)))
                     .all()
                     .get();
         }
-        return new CopyJob(cluster, input);
+        return new CopyJob(clusters, input, schemas);
     }
 
     @Override
     public List<String> topics() {
-        return List.of(OUTPUT, OFFSETS, STATE);
+        return List.of(OUTPUT, CompactedOutput.TOPIC, OFFSETS, STATE);
     }
 
     @Override
-    public boolean needsMoreFaults() {
-        return false;
+    public void check(Duration limit) {
+        assertThat(history.firstWrongRead()).isEmpty();
     }
 
     /** Waits until a transaction that begins from now on is read in every partition. */
@@ -126,7 +136,10 @@ final class CopyJob implements Job, AutoCloseable {
             Map<TopicPartition, Long> ends = asker.endOffsets(partitions(OUTPUT));
             reader.endAt(ends);
             awaitEnd(limit, "the reader at " + ends, reading);
-            Map<Integer, List<Copied>> output = readAgain(limit, ends);
+            long remote = Tiering.awaitRemoteOffsets(cluster, OUTPUT, input.partitions(), limit);
+            Map<Integer, List<Copied>> output = readAgain(cluster, limit, ends);
+            System.out.printf(
+                    "chaos: read %,d offsets of %s from the remote store%n", remote, OUTPUT);
             List<JobHistory.End> found = new ArrayList<>();
             for (TopicPartition partition : inputs) {
                 int number = partition.partition();
@@ -136,16 +149,37 @@ final class CopyJob implements Job, AutoCloseable {
                                 output.getOrDefault(number, List.of()),
                                 committed(asker, partition)));
             }
-            return history.against(found);
+            List<Violation> violations = history.against(found);
+            return violations.isEmpty() ? judgeOtherReaders(limit, ends, output) : violations;
         }
     }
 
-    private Map<Integer, List<Copied>> readAgain(Duration limit, Map<TopicPartition, Long> ends)
+    /** Compares the standby, the compacted topic and the share group with the correct output. */
+    private List<Violation> judgeOtherReaders(
+            Duration limit, Map<TopicPartition, Long> ends, Map<Integer, List<Copied>> output)
             throws Exception {
+        List<Violation> violations = new ArrayList<>();
+        LinkJob.awaitCopy(cluster, standby, List.of(OUTPUT, CompactedOutput.TOPIC), limit);
+        if (!readAgain(standby, limit, ends).equals(output)) {
+            violations.add(
+                    new Violation(
+                            Kind.COPIES_DIFFER,
+                            "the standby has other committed records in " + OUTPUT));
+        }
+        output.forEach((partition, records) -> {
+            violations.addAll(CompactedOutput.judge(cluster, partition, records, limit));
+            violations.addAll(CompactedOutput.judge(standby, partition, records, limit));
+            lateReader.awaitOffsets(partition, reader.offsets(partition), limit);
+        });
+        return violations;
+    }
+
+    private Map<Integer, List<Copied>> readAgain(
+            FaultyCluster from, Duration limit, Map<TopicPartition, Long> ends) throws Exception {
         Map<Integer, List<Copied>> output = new HashMap<>();
         OutputReader again =
                 new OutputReader(
-                        cluster.addresses(),
+                        from.addresses(),
                         partitions(OUTPUT),
                         (partition, record) ->
                                 output.computeIfAbsent(partition, _ -> new ArrayList<>())
@@ -173,7 +207,8 @@ final class CopyJob implements Job, AutoCloseable {
 
     @Override
     public String toString() {
-        return "%s, lives ended %s".formatted(history, worker.deaths());
+        return "%s, restarts %s, %,d records at the share group"
+                .formatted(history, worker.deaths(), lateReader.records());
     }
 
     @Override
@@ -181,5 +216,6 @@ final class CopyJob implements Job, AutoCloseable {
         worker.stop();
         threads.shutdownNow();
         threads.close();
+        lateReader.close();
     }
 }

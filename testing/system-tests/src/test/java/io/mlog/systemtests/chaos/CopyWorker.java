@@ -6,6 +6,7 @@ import io.mlog.systemtests.history.JobHistory;
 import io.mlog.systemtests.history.JobHistory.Copied;
 import io.mlog.systemtests.history.JobHistory.Outcome;
 import io.mlog.systemtests.history.RecordId;
+import io.mlog.systemtests.history.Update;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -48,13 +50,15 @@ final class CopyWorker implements Runnable {
     private final String addresses;
     private final String input;
     private final JobHistory history;
+    private final SchemaJob schemas;
     private final Map<String, Integer> deaths = new ConcurrentSkipListMap<>();
     private volatile boolean stopping;
 
-    CopyWorker(String addresses, String input, JobHistory history) {
+    CopyWorker(String addresses, String input, JobHistory history, SchemaJob schemas) {
         this.addresses = addresses;
         this.input = input;
         this.history = history;
+        this.schemas = schemas;
     }
 
     @Override
@@ -66,6 +70,9 @@ final class CopyWorker implements Runnable {
                 live(producer, consumer);
             } catch (KafkaException e) {
                 Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                if (cause instanceof InvalidRecordException) {
+                    throw new AssertionError("a valid record was rejected", e);
+                }
                 deaths.merge(cause.getClass().getSimpleName(), 1, Integer::sum);
                 System.out.println("             the copy job begins anew after " + cause);
             } finally {
@@ -106,12 +113,16 @@ final class CopyWorker implements Runnable {
             KafkaProducer<byte[], byte[]> producer, ConsumerRecords<byte[], byte[]> records) {
         int number = history.begin(records.count());
         producer.beginTransaction();
+        boolean aborts = (number + 1) % CRASH_EVERY == 0 || (number + 1) % ABORT_EVERY == 0;
         for (var record : records) {
-            byte[] value = new Copied(number, RecordId.of(record.value())).bytes();
-            // One that fails makes the commit fail.
+            Copied copied = new Copied(number, RecordId.of(record.value()));
+            byte[] value = schemas.encode(CopyJob.OUTPUT, copied.bytes());
+            Update update = aborts ? Update.toAbort(copied) : Update.of(copied);
+            // A send that fails makes the commit fail.
             var _ =
                     producer.send(
                             new ProducerRecord<>(CopyJob.OUTPUT, record.partition(), null, value));
+            var _ = producer.send(CompactedOutput.record(record.partition(), update, schemas));
         }
         return number;
     }

@@ -4,6 +4,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -89,6 +90,16 @@ final class DiskFaults {
             stage.hold(step);
         } finally {
             cluster.disk(node).heal();
+        }
+    }
+
+    void hideStore(Step step, Path store) throws Exception {
+        stage.begin(step, "the remote store is missing");
+        Path hidden = Files.move(store, store.resolveSibling("hidden-store"));
+        try {
+            stage.hold(step);
+        } finally {
+            Files.move(hidden, store);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.chaos;
 
 import java.time.Duration;
+import java.util.Set;
 
 /** Something that goes wrong for a while. */
 sealed interface Fault {
@@ -76,11 +77,53 @@ sealed interface Fault {
     /** {@code kill -9}, and it is first started with a copy of its data from before. */
     record OldCopy(Target target) implements Fault {}
 
+    /**
+     * An operator moves replicas and leaders off a broker. The balancer reacts during later faults.
+     */
+    record Unbalance(Target target) implements Fault {}
+
+    /** The directory of the remote store is missing, as if it were unmounted. */
+    record StoreOutage() implements Fault {}
+
     /** Every node gets a new certificate while it runs, and loses its connections. */
     record RenewCertificates() implements Fault {}
 
     /** Another cluster key, in three rounds of restarts; one node ends by {@code kill -9}. */
     record ReplaceKey(Target killed) implements Fault {}
+
+    /** Whether the process of node 3 certainly survives this fault. */
+    default boolean sparesNode3() {
+        Set<Target> others = Set.of(Target.NODE_1, Target.NODE_2);
+        return switch (this) {
+            case Kill(Target target) -> others.contains(target);
+            case Restart(Target target) -> others.contains(target);
+            case Wipe(Target target) -> others.contains(target);
+            case OldCopy(Target target) -> others.contains(target);
+            case KillAll _,
+                    KillAllDamageOne _,
+                    KillAllLeaveOne _,
+                    KillCoordinators _,
+                    RollingRestart _,
+                    DeleteRecords _,
+                    SwappedDisks _,
+                    ReplaceKey _ ->
+                    false;
+            case Pause _,
+                    Isolate _,
+                    Cut _,
+                    CutOneWay _,
+                    CutReplication _,
+                    Delay _,
+                    Reset _,
+                    WipeFirstNode _,
+                    FullDisk _,
+                    HangingDisk _,
+                    Unbalance _,
+                    StoreOutage _,
+                    RenewCertificates _ ->
+                    true;
+        };
+    }
 
     /** One of the two other nodes. */
     enum Neighbour {

@@ -5,17 +5,22 @@ import java.time.Duration;
 import java.util.List;
 
 /** An application that runs during the faults, and whose results are checked afterwards. */
-interface Job {
+interface Job extends AutoCloseable {
     /**
      * The topics that it needs, including internal ones. Some faults require them to be in sync.
      */
     List<String> topics();
 
-    /** Waits until the job has completed new work, and fails after the limit. */
-    void awaitProgress(Duration limit);
+    /** Waits after each fault until the job has completed new work. One broker may be down. */
+    default void awaitProgress(Duration limit) {}
+
+    /** Runs the slower checks that end a long run early. Every broker must be running. */
+    void check(Duration limit);
 
     /** Whether the faults should continue after the run's duration. */
-    boolean needsMoreFaults();
+    default boolean needsMoreFaults() {
+        return false;
+    }
 
     /**
      * Lets the job finish, and checks its results. Every broker must be running.
@@ -23,4 +28,7 @@ interface Job {
      * @return the violations; empty if there are none
      */
     List<Violation> judge(Duration limit) throws Exception;
+
+    @Override
+    void close();
 }

@@ -3,6 +3,8 @@ package io.mlog.systemtests.chaos;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.JobHistory.Copied;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -20,6 +22,7 @@ final class OutputReader implements Runnable {
     private final String addresses;
     private final List<TopicPartition> partitions;
     private final BiConsumer<Integer, Copied> sink;
+    private final Map<Integer, BitSet> offsets = new HashMap<>();
     private volatile @Nullable Map<TopicPartition, Long> ends;
 
     /**
@@ -46,10 +49,16 @@ final class OutputReader implements Runnable {
             partitions.forEach(partition -> consumer.seek(partition, 0));
             while (!isAtEnd(consumer)) {
                 for (var record : consumer.poll(POLL)) {
-                    sink.accept(record.partition(), Copied.of(record.value()));
+                    sink.accept(record.partition(), Copied.of(SchemaJob.decode(record.value())));
+                    offsets(record.partition()).set(Math.toIntExact(record.offset()));
                 }
             }
         }
+    }
+
+    /** The offsets of the records that were read. Other threads must wait for the reader's end. */
+    BitSet offsets(int partition) {
+        return offsets.computeIfAbsent(partition, _ -> new BitSet());
     }
 
     private boolean isAtEnd(KafkaConsumer<byte[], byte[]> consumer) {

@@ -1,5 +1,7 @@
 package io.mlog.systemtests.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FaultyCluster;
@@ -34,13 +36,14 @@ import org.apache.kafka.common.config.ConfigResource;
  * QueueWorker}s in a share group with a dead-letter topic, each on its own thread. The methods of
  * this class are for one thread.
  */
-final class QueueJob implements Job, AutoCloseable {
+final class QueueJob implements Job {
     static final String TOPIC = "queue";
+    static final String DEAD_LETTERS = "dlq.queue";
     static final String GROUP = "workers";
     static final int PARTITIONS = 3;
     static final Duration LOCK = Duration.ofSeconds(3);
 
-    private static final String DEAD_LETTERS = "dlq.queue";
+    private static final Duration BACKOFF = Duration.ofMillis(300);
     private static final String STATE = "__share_group_state";
     private static final int WORKERS = Scale.of(4, 20);
     private static final int DELIVERY_LIMIT = 5;
@@ -64,11 +67,12 @@ final class QueueJob implements Job, AutoCloseable {
     private final List<QueueWorker> workers = new ArrayList<>();
     private final List<Future<?>> tasks = new ArrayList<>();
 
-    private QueueJob(FaultyCluster cluster, long seed, int records, Duration duration) {
+    private QueueJob(
+            FaultyCluster cluster, SchemaJob schemas, long seed, int records, Duration duration) {
         this.cluster = cluster;
         this.bound = duration.plus(LEAST_EXTENSION).plus(MOST_PER_RECORD.multipliedBy(records));
         this.team = new QueueWorker.Team(cluster.addresses(), history, this::passedNanos);
-        this.producer = new QueueProducer(cluster.addresses(), history, records, duration);
+        this.producer = new QueueProducer(cluster.addresses(), history, schemas, records, duration);
         Random seeds = new Random(seed);
         for (int number = 1; number <= WORKERS; number++) {
             workers.add(new QueueWorker(number, seeds.nextLong(), team));
@@ -78,31 +82,49 @@ final class QueueJob implements Job, AutoCloseable {
     }
 
     /** Creates the topics, configures the group, and produces the records over the duration. */
-    static QueueJob start(FaultyCluster cluster, long seed, int records, Duration duration)
+    static QueueJob start(
+            FaultyCluster cluster, SchemaJob schemas, long seed, int records, Duration duration)
             throws Exception {
         try (Admin admin = KafkaClients.admin(cluster.addresses())) {
             short replicas = (short) cluster.nodes().size();
             NewTopic deadLetters =
                     new NewTopic(DEAD_LETTERS, PARTITIONS, replicas)
                             .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
-            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, replicas), deadLetters))
+            admin.createTopics(
+                            List.of(
+                                    Tiering.topic(TOPIC, PARTITIONS, replicas, SchemaJob.VALIDATED),
+                                    deadLetters))
                     .all()
                     .get();
-            configureGroup(admin);
+            configureGroup(
+                    admin,
+                    GROUP,
+                    Map.of(
+                            "share.auto.offset.reset",
+                            "earliest",
+                            "share.record.lock.duration.ms",
+                            LOCK.toMillis(),
+                            "share.delivery.count.limit",
+                            DELIVERY_LIMIT,
+                            "share.partition.max.record.locks",
+                            4_000,
+                            "share.retry.backoff.ms",
+                            BACKOFF.toMillis(),
+                            "share.retry.backoff.max.ms",
+                            2 * BACKOFF.toMillis(),
+                            "errors.deadletterqueue.topic.name",
+                            DEAD_LETTERS,
+                            "errors.deadletterqueue.copy.record.enable",
+                            true));
         }
-        return new QueueJob(cluster, seed, records, duration);
+        return new QueueJob(cluster, schemas, seed, records, duration);
     }
 
-    private static void configureGroup(Admin admin) throws Exception {
-        List<AlterConfigOp> changes =
-                List.of(
-                        set("share.auto.offset.reset", "earliest"),
-                        set("share.record.lock.duration.ms", LOCK.toMillis()),
-                        set("share.delivery.count.limit", DELIVERY_LIMIT),
-                        set("share.partition.max.record.locks", 4_000),
-                        set("errors.deadletterqueue.topic.name", DEAD_LETTERS),
-                        set("errors.deadletterqueue.copy.record.enable", true));
-        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
+    static void configureGroup(Admin admin, String name, Map<String, Object> configs)
+            throws Exception {
+        List<AlterConfigOp> changes = new ArrayList<>();
+        configs.forEach((config, value) -> changes.add(set(config, value)));
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name);
         admin.incrementalAlterConfigs(Map.of(group, changes)).all().get();
     }
 
@@ -155,6 +177,13 @@ final class QueueJob implements Job, AutoCloseable {
     }
 
     @Override
+    public void check(Duration limit) {
+        requireNoFailedTask();
+        // The broker's clock counts whole milliseconds.
+        assertThat(history.earlyRetries(BACKOFF.minusMillis(1))).isEmpty();
+    }
+
+    @Override
     public boolean needsMoreFaults() {
         requireWithinBound();
         return !partitions().allMatch(this::isDelivered);
@@ -198,6 +227,8 @@ final class QueueJob implements Job, AutoCloseable {
                     limit, "the workers to stop", () -> tasks.stream().allMatch(Future::isDone));
             requireNoFailedTask();
             readDeadLetters(limit, reader);
+            check(limit);
+            assertThat(history.retries()).as("retries after a backoff").isPositive();
             return history.against(backlogs(admin));
         }
     }
@@ -263,7 +294,8 @@ final class QueueJob implements Job, AutoCloseable {
 
     @Override
     public String toString() {
-        return "queue of %s; workers %s".formatted(history, team.incidents());
+        return "queue of %s; %,d retries after a backoff; workers %s"
+                .formatted(history, history.retries(), team.incidents());
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +24,22 @@ final class QueueProducer implements Callable<@Nullable Void> {
 
     private final String addresses;
     private final QueueHistory history;
+    private final SchemaJob schemas;
     private final int records;
     private final Duration duration;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
+    private volatile @Nullable Exception rejection;
 
-    QueueProducer(String addresses, QueueHistory history, int records, Duration duration) {
+    QueueProducer(
+            String addresses,
+            QueueHistory history,
+            SchemaJob schemas,
+            int records,
+            Duration duration) {
         this.addresses = addresses;
         this.history = history;
+        this.schemas = schemas;
         this.records = records;
         this.duration = duration;
     }
@@ -42,6 +51,9 @@ final class QueueProducer implements Callable<@Nullable Void> {
             long beganNanos = System.nanoTime();
             long sent = 0;
             while (!isDone()) {
+                if (rejection != null) {
+                    throw new AssertionError("a valid record was rejected", rejection);
+                }
                 double share = (double) (System.nanoTime() - beganNanos) / duration.toNanos();
                 long due = (long) Math.ceil(Math.min(1, share) * records) + failed.get();
                 for (; sent < due; sent++) {
@@ -58,7 +70,7 @@ final class QueueProducer implements Callable<@Nullable Void> {
     private void send(KafkaProducer<byte[], byte[]> producer, long number) {
         int partition = (int) (number % QueueJob.PARTITIONS);
         byte[] key = ("key-" + number).getBytes(UTF_8);
-        byte[] value = ("value-" + number).getBytes(UTF_8);
+        byte[] value = schemas.encode(QueueJob.TOPIC, ("value-" + number).getBytes(UTF_8));
         var _ =
                 producer.send(
                         new ProducerRecord<>(QueueJob.TOPIC, partition, key, value),
@@ -66,6 +78,8 @@ final class QueueProducer implements Callable<@Nullable Void> {
                             if (e == null) {
                                 history.produced(partition, metadata.offset(), content(key, value));
                                 acknowledged.incrementAndGet();
+                            } else if (e instanceof InvalidRecordException) {
+                                rejection = e;
                             } else {
                                 failed.incrementAndGet();
                             }
@@ -79,7 +93,7 @@ final class QueueProducer implements Callable<@Nullable Void> {
 
     /** A key and a value in the form in which the history compares them. */
     static String content(byte @Nullable [] key, byte @Nullable [] value) {
-        return text(key) + "=" + text(value);
+        return text(key) + "=" + text(value == null ? null : SchemaJob.decode(value));
     }
 
     static String text(byte @Nullable [] bytes) {

@@ -192,7 +192,7 @@ final class QueueWorker implements Callable<@Nullable Void> {
                         false));
     }
 
-    private static void close(KafkaShareConsumer<byte[], byte[]> consumer) {
+    static void close(KafkaShareConsumer<byte[], byte[]> consumer) {
         try {
             consumer.close(Duration.ZERO);
         } catch (KafkaException _) {

@@ -37,6 +37,8 @@ final class Schedule {
                     s -> new Fault.HangingDisk(s.target()),
                     s -> new Fault.SwappedDisks(s.target(), s.neighbour()),
                     s -> new Fault.OldCopy(s.target()),
+                    s -> new Fault.Unbalance(s.target()),
+                    s -> new Fault.StoreOutage(),
                     s -> new Fault.RenewCertificates(),
                     s -> new Fault.ReplaceKey(s.target()));
 

@@ -4,8 +4,11 @@ import io.mlog.systemtests.faults.FaultyNetwork.Port;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Logins;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -133,6 +136,13 @@ public final class FaultyCluster implements AutoCloseable {
     /** Empty unless it was made {@link #secure}. */
     public Optional<SecureFiles> secureFiles() {
         return logins.map(Logins::files);
+    }
+
+    /** Runs a command of mlog against the cluster, as its administrator. */
+    public Ran mlog(Duration limit, String... words) throws IOException, InterruptedException {
+        Launch mlog =
+                secureFiles().map(files -> files.as(SecureFiles.ADMIN)).orElse(Launch.bin("mlog"));
+        return Commands.run(limit, mlog.with(words).with("--addrs", addresses()));
     }
 
     /** Starts all of them and waits until they serve and vote. */

@@ -89,6 +89,27 @@ public final class JobHistory {
         return seen.computeIfAbsent(partition, _ -> new ArrayList<>());
     }
 
+    /**
+     * The first record so far that the reader saw twice, out of order, or from an aborted
+     * transaction. Unlike {@link #against}, this can be called while the job runs.
+     */
+    public synchronized Optional<Violation> firstWrongRead() {
+        for (List<Copied> partition : seen.values()) {
+            Map<Integer, Long> lastByWriter = new HashMap<>();
+            for (Copied each : partition) {
+                Long last = lastByWriter.put(each.record().writer(), each.record().number());
+                if (transactions.get(each.transaction()).outcome() == Outcome.ABORTED) {
+                    return Optional.of(
+                            new Violation(Kind.WRONG_OUTCOME, each + " was aborted, but read"));
+                } else if (last != null && last >= each.record().number()) {
+                    return Optional.of(
+                            new Violation(Kind.MISCOPIED, each + " was read after number " + last));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /** The first things that are wrong, when job and reader have come to the end; or nothing. */
     public synchronized List<Violation> against(List<End> partitions) {
         List<Violation> found = new ArrayList<>();

@@ -84,6 +84,20 @@ class JobHistoryTest {
         assertThat(kinds(new End(INPUT, output, 1))).containsExactly(Kind.MISCOPIED);
     }
 
+    @Test
+    void aDuplicateIsFoundWhileTheJobRuns() {
+        history.read(0, one(Outcome.COMMITTED, A));
+        assertThat(history.firstWrongRead()).isEmpty();
+        history.read(0, one(Outcome.UNKNOWN, A));
+        assertThat(history.firstWrongRead().map(Violation::kind)).contains(Kind.MISCOPIED);
+    }
+
+    @Test
+    void anAbortedRecordIsFoundWhileTheJobRuns() {
+        history.read(0, one(Outcome.ABORTED, A));
+        assertThat(history.firstWrongRead().map(Violation::kind)).contains(Kind.WRONG_OUTCOME);
+    }
+
     private Copied one(Outcome outcome, RecordId record) {
         return transaction(outcome, record).getFirst();
     }

@@ -5,6 +5,7 @@ import io.mlog.systemtests.history.QueueEvent.Delivery;
 import io.mlog.systemtests.history.QueueEvent.Outcome;
 import io.mlog.systemtests.history.QueuedRecord.End;
 import io.mlog.systemtests.history.Violation.Kind;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -157,6 +158,23 @@ public final class QueueHistory {
             findings.add(Kind.WRONG_DEAD_LETTER, letter + " names no record of this group");
         }
         return findings.list();
+    }
+
+    /** How often a record was delivered again after a confirmed release. */
+    public synchronized long retries() {
+        return producedRecords().flatMapToLong(QueuedRecord::retryWaits).count();
+    }
+
+    /** The first records that were retried sooner than the backoff allows. */
+    public synchronized List<Violation> earlyRetries(Duration backoff) {
+        return producedRecords()
+                .filter(record -> record.retryWaits().anyMatch(wait -> wait < backoff.toNanos()))
+                .limit(MOST_OF_A_KIND)
+                .map(record ->
+                        new Violation(
+                                Kind.EARLY_RETRY,
+                                "a record was retried within " + backoff + ":" + record))
+                .toList();
     }
 
     private static final class Findings {

@@ -14,6 +14,7 @@ import io.mlog.systemtests.history.QueueEvent.Delivery;
 import io.mlog.systemtests.history.QueueEvent.Outcome;
 import io.mlog.systemtests.history.QueueEvent.Request;
 import io.mlog.systemtests.history.Violation.Kind;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,15 @@ class QueueHistoryTest {
         acknowledge(request("b", 7, 8), ACCEPT, CONFIRMED);
         assertThat(history.unfinished()).isZero();
         assertThat(kinds()).isEmpty();
+    }
+
+    @Test
+    void aRetryWithinTheBackoffIsFound() {
+        acknowledge(request("a", 3, 4), RELEASE, CONFIRMED);
+        deliver(request("b", 5, 6), 2);
+        assertThat(history.retries()).isOne();
+        assertThat(history.earlyRetries(Duration.ofNanos(5))).isEmpty();
+        assertThat(history.earlyRetries(Duration.ofNanos(6))).hasSize(1);
     }
 
     @Test

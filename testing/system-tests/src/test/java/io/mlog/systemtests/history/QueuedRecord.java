@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,25 @@ final class QueuedRecord {
                         Kind.WRONG_DEAD_LETTER, "has a dead letter with a wrong reason or count");
             }
         }
+    }
+
+    /**
+     * An upper bound of the wait after each confirmed release, in nanoseconds. It starts at the
+     * released delivery's fetch, because the lock may have expired before the release.
+     */
+    LongStream retryWaits() {
+        if (!hasEachCountOnce()) {
+            return LongStream.empty();
+        }
+        return acknowledgements.stream()
+                .filter(each -> each.type() == AcknowledgementType.RELEASE && isConfirmed(each))
+                .flatMap(release -> acknowledgedDelivery(release).stream())
+                .flatMapToLong(released ->
+                        deliveries.stream()
+                                .filter(next -> next.count() == released.count() + 1)
+                                .mapToLong(next ->
+                                        next.request().endedNanos()
+                                                - released.request().sentNanos()));
     }
 
     private boolean differs(String content) {

@@ -29,7 +29,13 @@ public record Violation(Kind kind, String text) {
         /** A dead letter has wrong headers or content, or nothing justifies it. */
         WRONG_DEAD_LETTER,
         /** A share group reports a backlog after its workers have run out of records. */
-        BACKLOG
+        BACKLOG,
+        /** A share group delivered a released record before its backoff had passed. */
+        EARLY_RETRY,
+        /** A compacted partition does not have the latest committed value of a key. */
+        MISCOMPACTED,
+        /** A broker's use of heap, threads or file descriptors has grown under a steady load. */
+        GROWTH
     }
 
     @Override
