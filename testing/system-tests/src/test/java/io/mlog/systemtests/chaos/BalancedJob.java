@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
@@ -32,9 +33,14 @@ final class BalancedJob implements Job {
     /** Written to the standby, and copied to the main cluster by a link. */
     static final String LINKED = "inbound";
 
-    private static final int PARTITIONS = 3;
-    private static final Duration EVERY = Duration.ofMillis(Scale.of(250, 20));
+    static final int PARTITIONS = 3;
+
+    private static final Duration EVERY = Duration.ofMillis(Scale.of(700, 50));
     private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** The balancer can move only the leaders of these topics. */
+    private static final List<String> ON_ALL_BROKERS =
+            List.of(CopyJob.OUTPUT, CompactedOutput.TOPIC, QueueJob.TOPIC);
 
     private final Clusters clusters;
     private final FaultyCluster source;
@@ -42,20 +48,12 @@ final class BalancedJob implements Job {
     private final List<History> histories;
     private final SteadyWriter writer;
 
-    /** Creates the topic in the source cluster, and starts to write. */
-    BalancedJob(Clusters clusters, FaultyCluster source, String topic) throws Exception {
+    /** Starts to write to the topic in the source cluster. */
+    BalancedJob(Clusters clusters, FaultyCluster source, String topic) {
         this.clusters = clusters;
         this.source = source;
         this.topic = topic;
-        try (Admin admin = KafkaClients.admin(source.addresses())) {
-            int replicas = Math.min(2, source.nodes().size());
-            admin.createTopics(
-                            List.of(
-                                    Tiering.topic(
-                                            topic, PARTITIONS, replicas, Map.of("flush", "group"))))
-                    .all()
-                    .get();
-        }
+
         histories =
                 IntStream.range(0, PARTITIONS)
                         .mapToObj(partition -> new History(topic + "-" + partition))
@@ -63,19 +61,25 @@ final class BalancedJob implements Job {
         writer = new SteadyWriter(0, new KafkaSink(source.addresses(), topic), histories, EVERY);
     }
 
-    /** Moves replicas and leaders off a broker, and lets the balancer move them back. */
+    /** Moves replicas and leaders off a broker, which pins the partitions. */
     static void unbalance(FaultyCluster cluster, int emptied) {
         String others = Stage.names(cluster.othersThan(emptied)).replace(" ", "");
         reassign(cluster, DIRECT, others);
         reassign(cluster, LINKED, others);
-        for (String topic : List.of(CopyJob.OUTPUT, CompactedOutput.TOPIC, QueueJob.TOPIC)) {
+        for (String topic : ON_ALL_BROKERS) {
             reassign(cluster, topic, others + ",node-" + emptied);
         }
     }
 
     private static void reassign(FaultyCluster cluster, String topic, String nodes) {
         Clusters.retry(cluster, LIMIT, "topic", "reassign", topic, "--to", nodes, "--wait", "60");
-        Clusters.retry(cluster, LIMIT, "topic", "reassign", topic, "--unpin");
+    }
+
+    /** Lets the balancer undo {@link #unbalance}. */
+    static void unpin(FaultyCluster cluster) {
+        Stream.concat(ON_ALL_BROKERS.stream(), Stream.of(DIRECT, LINKED))
+                .forEach(topic ->
+                        Clusters.retry(cluster, LIMIT, "topic", "reassign", topic, "--unpin"));
     }
 
     @Override

@@ -141,6 +141,7 @@ final class ChaosRun {
                 int node = stage.resolve(target);
                 stage.begin(step, "replicas and leaders are moved off node-" + node);
                 BalancedJob.unbalance(cluster, node);
+                BalancedJob.unpin(cluster);
             }
             case Fault.StoreOutage() -> disks.hideStore(step, store);
             case Fault.RenewCertificates() -> secrets.renewCertificates(step);

@@ -84,10 +84,7 @@ class ChaosTest {
             clusters.start(!System.getProperty("mlog.chaos.secure", "").isEmpty());
             try (ObservedTopic topic =
                     ObservedTopic.create(cluster.processes(), TOPIC, PARTITIONS)) {
-                topic.write(new KafkaSink(cluster.addresses(), TOPIC), EVERY);
-                topic.write(new MlogSink(cluster.addresses(), TOPIC), EVERY);
-                topic.readCopies();
-                topic.tail();
+
                 growth = playWithJobs(seed, clusters, duration, topic);
             } catch (Exception | AssertionError e) {
                 clusters.saveEvidence(e);
@@ -116,17 +113,23 @@ class ChaosTest {
             throw new IllegalArgumentException("the queue needs at least 1 record, not " + records);
         }
         FaultyCluster cluster = clusters.main();
-        // One after the other: a cold cluster on two cores is slow to start both.
+        JobTopics.create(clusters, PARTITIONS);
+        // The load starts last, because a cold cluster on two cores is slow.
         try (SchemaJob schemas = new SchemaJob(clusters, LIMIT);
-                Job copy = CopyJob.start(clusters, topic, schemas)) {
+                Job links = new LinkJob(clusters, TOPIC, LIMIT);
+                Job copy = new CopyJob(clusters, topic, schemas)) {
+            BalancedJob.unbalance(cluster, 3);
+            topic.write(new KafkaSink(cluster.addresses(), TOPIC), EVERY);
+            topic.write(new MlogSink(cluster.addresses(), TOPIC), EVERY);
+            topic.readCopies();
+            topic.tail();
             copy.awaitProgress(LIMIT);
             try (QueueJob queue = QueueJob.start(cluster, schemas, seed, records, duration);
                     Job direct = new BalancedJob(clusters, cluster, BalancedJob.DIRECT);
-                    Job linked = new BalancedJob(clusters, clusters.standby(), BalancedJob.LINKED);
-                    Job links = new LinkJob(clusters, TOPIC, LIMIT)) {
-                schemas.startInvalidRecords();
+                    Job linked =
+                            new BalancedJob(clusters, clusters.standby(), BalancedJob.LINKED)) {
                 queue.awaitProgress(LIMIT);
-                BalancedJob.unbalance(cluster, 3);
+                BalancedJob.unpin(cluster);
                 System.out.printf(
                         "chaos: the faults begin at %.1f s in the histories of the queue%n",
                         queue.passed().toMillis() / 1e3);

@@ -30,7 +30,7 @@ record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
             Tiering.configure(main.node(node), store());
         }
         standby.logTo(folder.resolve("standby"));
-        standby.node(1).flag("--flush", "os").flag("--remote-storage-default=true");
+        standby.node(1).flag("--remote-storage-default=true");
         Tiering.configure(standby.node(1), folder.resolve("standby/store"));
         if (secure) {
             main.secure(folder.resolve("secure"));

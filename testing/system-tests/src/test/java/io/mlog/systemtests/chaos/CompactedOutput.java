@@ -3,7 +3,6 @@ package io.mlog.systemtests.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.fixtures.Await;
-import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.JobHistory.Copied;
@@ -11,10 +10,8 @@ import io.mlog.systemtests.history.Update;
 import io.mlog.systemtests.history.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -25,19 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 final class CompactedOutput {
     static final String TOPIC = "latest";
 
-    /** A long run removes tombstones. No replica or link may lag for this long. */
-    private static final Duration DELETE_RETENTION =
-            Scale.of(Duration.ofHours(1), Duration.ofMinutes(4));
-
     private CompactedOutput() {}
-
-    static NewTopic topic(int partitions, int replicas) {
-        Map<String, String> configs = new HashMap<>(SchemaJob.VALIDATED);
-        configs.put("cleanup.policy", "compact");
-        configs.put("min.cleanable.dirty.ratio", "0.05");
-        configs.put("delete.retention.ms", Long.toString(DELETE_RETENTION.toMillis()));
-        return Tiering.topic(TOPIC, partitions, replicas, configs);
-    }
 
     static ProducerRecord<byte[], byte[]> record(int partition, Update update, SchemaJob schemas) {
         Copied value = update.value();

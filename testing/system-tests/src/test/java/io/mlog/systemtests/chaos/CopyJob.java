@@ -20,8 +20,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -50,7 +48,7 @@ final class CopyJob implements Job {
     private final Future<?> working;
     private final Future<?> reading;
 
-    private CopyJob(Clusters clusters, ObservedTopic input, SchemaJob schemas) throws Exception {
+    CopyJob(Clusters clusters, ObservedTopic input, SchemaJob schemas) throws Exception {
         this.cluster = clusters.main();
         this.standby = clusters.standby();
         this.lateReader = new LateReader(cluster.addresses());
@@ -59,20 +57,6 @@ final class CopyJob implements Job {
         this.reader = new OutputReader(cluster.addresses(), partitions(OUTPUT), history::read);
         this.working = threads.submit(worker);
         this.reading = threads.submit(reader);
-    }
-
-    /** Creates the output, and begins. */
-    static CopyJob start(Clusters clusters, ObservedTopic input, SchemaJob schemas)
-            throws Exception {
-        try (Admin admin = KafkaClients.admin(clusters.main().addresses())) {
-            int replicas = clusters.main().nodes().size();
-            NewTopic output =
-                    Tiering.topic(OUTPUT, input.partitions(), replicas, SchemaJob.VALIDATED);
-            admin.createTopics(List.of(output, CompactedOutput.topic(input.partitions(), replicas)))
-                    .all()
-                    .get();
-        }
-        return new CopyJob(clusters, input, schemas);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.mlog.systemtests.chaos;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.KafkaClients;
-import io.mlog.systemtests.harness.SecureFiles;
 import io.mlog.systemtests.history.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +40,6 @@ final class LinkJob implements Job {
                         SchemaJob.TOPIC);
         create(IN, standby, main, BalancedJob.LINKED, limit);
         create(OUT, main, standby, String.join("|", copied), limit);
-        check(limit);
         Clusters.retry(
                 main,
                 limit,
@@ -65,11 +63,7 @@ final class LinkJob implements Job {
                                 source.addresses(),
                                 "--topics",
                                 topics));
-        source.secureFiles()
-                .ifPresent(files ->
-                        words.add(
-                                "--source-config="
-                                        + files.client(SecureFiles.ADMIN).resolve("client.conf")));
+        source.adminConfig().ifPresent(file -> words.add("--source-config=" + file));
         target.mlog(limit, words.toArray(String[]::new)).ok();
     }
 

@@ -25,7 +25,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -81,21 +80,12 @@ final class QueueJob implements Job {
         workers.forEach(worker -> tasks.add(threads.submit(worker)));
     }
 
-    /** Creates the topics, configures the group, and produces the records over the duration. */
+    /** Configures the group, and produces the records over the duration. */
     static QueueJob start(
             FaultyCluster cluster, SchemaJob schemas, long seed, int records, Duration duration)
             throws Exception {
         try (Admin admin = KafkaClients.admin(cluster.addresses())) {
-            short replicas = (short) cluster.nodes().size();
-            NewTopic deadLetters =
-                    new NewTopic(DEAD_LETTERS, PARTITIONS, replicas)
-                            .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
-            admin.createTopics(
-                            List.of(
-                                    Tiering.topic(TOPIC, PARTITIONS, replicas, SchemaJob.VALIDATED),
-                                    deadLetters))
-                    .all()
-                    .get();
+
             configureGroup(
                     admin,
                     GROUP,

@@ -31,7 +31,6 @@ import org.apache.kafka.common.InvalidRecordException;
  */
 final class SchemaJob implements Job {
     static final String TOPIC = "_schemas";
-    static final Map<String, String> VALIDATED = Map.of("schema.validation", "full");
 
     private static final List<String> TOPICS =
             List.of(CopyJob.OUTPUT, CompactedOutput.TOPIC, QueueJob.TOPIC);
@@ -48,12 +47,12 @@ final class SchemaJob implements Job {
     private final Set<String> acceptedInvalid = ConcurrentHashMap.newKeySet();
     private final AtomicInteger rejectedInvalid = new AtomicInteger();
     private final Repeater repeater;
-    private volatile boolean topicsExist;
+
     private int attempts;
 
     private record Version(String topic, String schema) {}
 
-    /** Returns when each topic has a schema. */
+    /** Returns when each topic has a schema. The topics must exist. */
     SchemaJob(Clusters clusters, Duration limit) throws Exception {
         this.clusters = clusters;
         this.registry = registry(clusters.main());
@@ -123,15 +122,8 @@ final class SchemaJob implements Job {
         }
     }
 
-    /** Call this when the topics exist, because a producer would create them without validation. */
-    void startInvalidRecords() {
-        topicsExist = true;
-    }
-
     private void sendInvalid() {
-        if (!topicsExist) {
-            return;
-        }
+
         String topic = TOPICS.get(attempts % TOPICS.size());
         byte[] key = ("invalid-" + attempts).getBytes(UTF_8);
         byte[] truncated = Arrays.copyOf(encode(topic, key), PREFIX_BYTES + 1);

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
@@ -20,7 +20,8 @@ import org.apache.kafka.common.TopicPartition;
  * The settings that move records to the remote store within seconds, and the proof that they did.
  */
 final class Tiering {
-    private static final String INTERVAL_MS = "5000";
+    /** The time between uploads, segment rolls and compactions. */
+    static final String INTERVAL_MS = Integer.toString(Scale.of(15_000, 5_000));
 
     private Tiering() {}
 
@@ -31,14 +32,6 @@ final class Tiering {
                 .flag("--local-retention-ms", "1000")
                 .flag("--retention-check-interval-ms", "1000")
                 .flag("--compaction-check-interval-ms", INTERVAL_MS);
-    }
-
-    /** A tiered topic with short segments and further configs. */
-    static NewTopic topic(String name, int partitions, int replicas, Map<String, String> more) {
-        Map<String, String> configs = new HashMap<>(more);
-        configs.put("remote.storage.enable", "true");
-        configs.put("segment.ms", INTERVAL_MS);
-        return new NewTopic(name, partitions, (short) replicas).configs(configs);
     }
 
     /**

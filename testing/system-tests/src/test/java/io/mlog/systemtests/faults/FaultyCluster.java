@@ -140,9 +140,15 @@ public final class FaultyCluster implements AutoCloseable {
 
     /** Runs a command of mlog against the cluster, as its administrator. */
     public Ran mlog(Duration limit, String... words) throws IOException, InterruptedException {
-        Launch mlog =
-                secureFiles().map(files -> files.as(SecureFiles.ADMIN)).orElse(Launch.bin("mlog"));
-        return Commands.run(limit, mlog.with(words).with("--addrs", addresses()));
+        Launch mlog = Launch.bin("mlog", words).with("--addrs", addresses());
+        return Commands.runInProcess(
+                limit,
+                adminConfig().map(file -> mlog.with("--client-config=" + file)).orElse(mlog));
+    }
+
+    /** The administrator's client file, if the cluster is secure. */
+    public Optional<Path> adminConfig() {
+        return secureFiles().map(files -> files.client(SecureFiles.ADMIN).resolve("client.conf"));
     }
 
     /** Starts all of them and waits until they serve and vote. */

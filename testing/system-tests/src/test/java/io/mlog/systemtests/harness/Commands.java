@@ -15,8 +15,13 @@ public final class Commands {
      * @throws AssertionError when it lives longer than {@code limit}
      */
     public static Ran run(Duration limit, Launch launch) throws IOException, InterruptedException {
-        Optional<InProcessCommand> inProcess =
-                Launch.CI_SCALE ? InProcessCommand.of(launch) : Optional.empty();
+        return Launch.CI_SCALE ? runInProcess(limit, launch) : runProcess(limit, launch);
+    }
+
+    /** The same, without a process at any scale if the command allows that. */
+    public static Ran runInProcess(Duration limit, Launch launch)
+            throws IOException, InterruptedException {
+        Optional<InProcessCommand> inProcess = InProcessCommand.of(launch);
         return inProcess.isPresent() ? inProcess.get().run(limit) : runProcess(limit, launch);
     }
 
