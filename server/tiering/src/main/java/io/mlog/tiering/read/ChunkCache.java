@@ -48,6 +48,9 @@ public final class ChunkCache {
     /** A file is still in the page cache this long after it was written. */
     private static final long FRESH_MS = 2000;
 
+    /** A chunk that has been evictable for this long gives up its file descriptor. */
+    private static final long IDLE_MS = 10_000;
+
     private static final int ABORTED_BYTES = 48;
 
     private final Disk disk;
@@ -55,6 +58,7 @@ public final class ChunkCache {
     private final Timer timer;
     private final Map<TopicIdPartition, TreeMap<Long, Entry>> byOffset = new HashMap<>();
     private final Set<Entry> leastRecentFirst = new LinkedHashSet<>();
+    private final Set<Entry> withDescriptor = new LinkedHashSet<>();
 
     /** Every entry that is pinned or kept, and others until {@link #hasRoom} needs their space. */
     private final Set<Entry> maybeInUse = new LinkedHashSet<>();
@@ -149,6 +153,7 @@ public final class ChunkCache {
             return null;
         }
         entry.pins++;
+        withDescriptor.add(entry);
         addInUse(entry);
         return entry;
     }
@@ -306,7 +311,12 @@ public final class ChunkCache {
             file = disk.files.openCached(entry.path, FileStore.Open.CREATE);
             ChunkFile content = new ChunkFile(entry.chunk, file);
             download.into(content);
+            // A written file keeps its descriptor until an fsync, which a cache does not need.
+            file.close();
+            file = disk.files.openCached(entry.path, FileStore.Open.READ);
+            content.readFrom(file);
             synchronized (this) {
+                withDescriptor.add(entry);
                 entry.downloadedMs = timer.nowMs();
                 entry.content = content;
                 entry.keptUntilMs = entry.downloadedMs + UNREAD_MS;
@@ -335,13 +345,31 @@ public final class ChunkCache {
         }
     }
 
-    /** Returns borrowed memory, and space on a disk that fills up. Blocks on the disk. */
+    /**
+     * Returns borrowed memory, idle descriptors, and space on a disk that fills up. Blocks on the
+     * disk.
+     */
     public void shrink() {
         List<Entry> evicted;
         synchronized (this) {
             evicted = evict(disk.freeBytes.getAsLong() <= 0);
         }
         evicted.forEach(this::delete);
+        takeIdleFiles().forEach(StoreFile::releaseDescriptor);
+    }
+
+    private synchronized List<StoreFile> takeIdleFiles() {
+        List<StoreFile> idle = new ArrayList<>();
+        long nowMs = timer.nowMs();
+        for (Iterator<Entry> all = withDescriptor.iterator(); all.hasNext(); ) {
+            Entry each = all.next();
+            ChunkFile content = each.content;
+            if (content != null && each.pins == 0 && nowMs - each.keptUntilMs >= IDLE_MS) {
+                all.remove();
+                idle.add(content.file());
+            }
+        }
+        return idle;
     }
 
     private List<Entry> evict(boolean urgent) {
@@ -366,6 +394,7 @@ public final class ChunkCache {
     }
 
     private void forget(Entry entry) {
+        withDescriptor.remove(entry);
         if (maybeInUse.remove(entry)) {
             countInUse(entry, -1);
         }

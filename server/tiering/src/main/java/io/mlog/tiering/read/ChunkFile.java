@@ -17,9 +17,9 @@ final class ChunkFile implements RemoteObjects.ChunkSink {
     private static final int SPACING = 16 << 10;
 
     private final Footer.Chunk chunk;
-    private final StoreFile file;
     private final long[] offsets;
     private final int[] positions;
+    private StoreFile file;
     private int entries;
 
     /** The start of a batch, or the end of the chunk. */
@@ -42,6 +42,11 @@ final class ChunkFile implements RemoteObjects.ChunkSink {
 
     StoreFile file() {
         return file;
+    }
+
+    /** Ends the writing. Reads use this handle of the same file. */
+    void readFrom(StoreFile reopened) {
+        file = reopened;
     }
 
     @Override
