@@ -19,7 +19,7 @@ import org.apache.kafka.common.KafkaException;
  */
 final class LateReader implements AutoCloseable {
     private static final String GROUP = "late-readers";
-    private static final Duration DELAY = Scale.of(Duration.ZERO, Duration.ofSeconds(20));
+    private static final Duration DELAY = Scale.of(Duration.ZERO, Duration.ofSeconds(30));
     private static final Duration PAUSE = Duration.ofMillis(Scale.of(1_000, 100));
 
     private final KafkaShareConsumer<byte[], byte[]> consumer;

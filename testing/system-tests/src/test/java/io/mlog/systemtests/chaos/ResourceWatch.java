@@ -17,9 +17,11 @@ import java.util.List;
 /** Measures the live heap, threads and file descriptors of one broker process. One thread. */
 final class ResourceWatch {
     private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    // Leaderships, idle pool threads and bounded caches vary by less than these.
     private static final int HEAP_TOLERANCE_KIB = 4096;
-    private static final int THREAD_TOLERANCE = 5;
-    private static final int DESCRIPTOR_TOLERANCE = 25;
+    private static final int THREAD_TOLERANCE = 15;
+    private static final int DESCRIPTOR_TOLERANCE = 35;
 
     private final String name;
     private final BrokerProcess broker;

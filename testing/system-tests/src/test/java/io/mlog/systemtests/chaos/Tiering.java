@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class Tiering {
     /** The time between uploads, segment rolls and compactions. */
-    static final String INTERVAL_MS = Integer.toString(Scale.of(15_000, 5_000));
+    static final String INTERVAL_MS = Integer.toString(Scale.of(15_000, 10_000));
 
     private Tiering() {}
 
