@@ -3,6 +3,7 @@ package io.mlog.records;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
@@ -12,10 +13,10 @@ import org.xerial.snappy.SnappyError;
  * Access to the codec libraries, so that a library that cannot be loaded on this machine makes only
  * its own codec unsupported. They are loaded when their codec is first used.
  */
-final class NativeCodec {
+public final class NativeCodec {
     /** A call into a library. */
     @FunctionalInterface
-    interface Call<T> {
+    public interface Call<T> {
         T run() throws IOException;
     }
 
@@ -29,24 +30,19 @@ final class NativeCodec {
      *
      * @throws MlogException UNSUPPORTED_COMPRESSION_TYPE when the library cannot be loaded
      */
-    static <T> T call(Codec codec, Call<T> call) throws IOException {
+    public static <T> T call(Codec codec, Call<T> call) throws IOException {
         try {
             return call.run();
         } catch (LinkageError | SnappyError e) {
+            String message =
+                    "the broker cannot load the native library for %s (%s). If its temporary directory is read-only or noexec, restart it with MLOG_JVM_OPTS=-Djava.io.tmpdir=DIR. gzip and lz4 need no native library"
+                            .formatted(
+                                    codec.name().toLowerCase(Locale.ROOT),
+                                    e.toString().lines().findFirst().orElse(""));
             if (REPORTED.add(codec)) {
-                LoggerFactory.getLogger(NativeCodec.class)
-                        .error(
-                                "cannot load the library for {}, so records with that compression are rejected: {}. If the temporary directory is read-only or noexec, set MLOG_JVM_OPTS=-Djava.io.tmpdir=DIR",
-                                codec,
-                                e.toString());
+                LoggerFactory.getLogger(NativeCodec.class).error(message);
             }
-            throw new MlogException(
-                    ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-                    "the library for "
-                            + codec
-                            + " cannot be loaded by this broker ("
-                            + e
-                            + "); use another compression type");
+            throw new MlogException(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message);
         }
     }
 }

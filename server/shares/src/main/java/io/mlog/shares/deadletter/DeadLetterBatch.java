@@ -85,8 +85,10 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
 
     @Override
     public boolean failed(long endOffset, MlogException failure) {
+        // A record whose codec cannot be loaded is intact, and another start or leader can copy it.
         boolean retry =
                 WorkMemory.isBusy(failure)
+                        || failure.code() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
                         || (letters.waits() && failure.code() != ErrorCode.CORRUPT_MESSAGE);
         if (retry && nextOffset < endOffset) {
             throw failure;

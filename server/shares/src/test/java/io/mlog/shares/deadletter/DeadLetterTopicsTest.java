@@ -2,10 +2,12 @@ package io.mlog.shares.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.ProduceCommand;
 import io.mlog.shares.Steps;
@@ -96,6 +98,16 @@ class DeadLetterTopicsTest {
         assertThat(write(true, 1, 1, 3, 4, 10, 10).join()).isEqualTo(10);
 
         assertThat(copies()).containsExactly("1 k1 v1", "3 k3 v3", "4 k4 v4", "10 k10 v10");
+    }
+
+    @Test
+    void aRecordWhoseCodecCannotBeLoadedIsRetriedInsteadOfLosingItsValue() {
+        var ranges = List.of(new DeadLetters.Range(0, 0, 3, "rejected"));
+        var letters = new DeadLetters("g", SOURCE, TopicId.ZERO, topic, true, false, false, ranges);
+        var failure = new MlogException(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "no zstd");
+
+        assertThatThrownBy(() -> new DeadLetterBatch(letters, 1_000, 0).failed(1, failure))
+                .isSameAs(failure);
     }
 
     @Test
