@@ -32,6 +32,7 @@ dist/.built: $(SOURCES)
 	@echo "building mlog, which takes about half a minute"
 	@scripts/compile
 	@scripts/assemble dist tools/cli/target/lib/*.jar tools/cli/target/mlog-cli-*.jar --into s3 server/s3/target/lib/*.jar server/s3/target/mlog-s3-*.jar
+	@paste -d : tools/cli/target/classpath server/s3/target/classpath >dist/jar-origins
 	@scripts/build-name >$@
 
 dist/.trained: dist/.built
@@ -39,8 +40,9 @@ dist/.trained: dist/.built
 	@bin/aot-cache make
 	@touch $@
 
-dist: package-files ## build mlog-VERSION.tar.gz, the Debian package and the container image files in target/
+dist: package-files ## build the archives, the Debian package, the image's files, SBOMs and checksums in target/
 	@scripts/package archives
+	@scripts/package describe
 
 # The jars have the commit's name in them, so they are those of the commit that is checked out.
 package-files:
@@ -55,7 +57,7 @@ target/runtime/release: dist/.built scripts/runtime
 target/kafka-tools/NOTICE: pom.xml infra/kafka-tools/pom.xml infra/kafka-tools/NOTICE
 	@echo "collecting Kafka's tools for the image"
 	@rm -rf $(@D)
-	@$(MVN) -q -f infra/kafka-tools/pom.xml dependency:copy
+	@$(MVN) -q -f infra/kafka-tools/pom.xml dependency:copy-dependencies dependency:build-classpath
 	@cp infra/kafka-tools/NOTICE $@
 	@chmod -R u=rwX,go=rX $(@D)
 

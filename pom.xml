@@ -105,6 +105,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
+    <cyclonedx.version>12.2.0</cyclonedx.version>
     <!-- Fetched by scripts/fuzz; no module depends on it. -->
     <jazzer.version>0.30.0</jazzer.version>
     <asm.version>9.11.1</asm.version>
@@ -439,6 +440,16 @@
           </configuration>
         </plugin>
         <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope>
+            <skipNotDeployed>false</skipNotDeployed>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
@@ -501,10 +512,21 @@
       </build>
     </profile>
     <profile>
-      <!-- make publish: sources, Javadoc, and poms that need no parent. -->
+      <!-- make publish: sources, Javadoc, bills of materials, and poms that need no parent. -->
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals><goal>makeBom</goal></goals>
+                <configuration><skip>${mlog.internal}</skip></configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>

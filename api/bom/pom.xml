@@ -25,6 +25,12 @@
   <build>
     <plugins>
       <plugin>
+        <!-- This artifact contains no code, so it has no CycloneDX document. -->
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions><execution><id>sbom</id><phase>none</phase></execution></executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <executions>

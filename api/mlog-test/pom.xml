@@ -131,5 +131,37 @@
       <id>system</id>
       <properties><skipTests>false</skipTests></properties>
     </profile>
+    <profile>
+      <!-- Replaces the document that the CycloneDX plugin has attached, because it lacks the packed libraries. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${packing.java}</executable>
+                  <workingDirectory>${project.basedir}/../..</workingDirectory>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>-cp</argument>
+                    <classpath/>
+                    <argument>scripts/sbom/Sbom.java</argument>
+                    <argument>mlog-test</argument>
+                    <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                    <argument>${project.build.directory}/bom.json</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -77,9 +77,11 @@
           <execution>
             <id>lib</id>
             <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
+            <goals><goal>copy-dependencies</goal><goal>build-classpath</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <!-- Leads scripts/sbom to the POMs of these jars. -->
+              <outputFile>${project.build.directory}/classpath</outputFile>
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>

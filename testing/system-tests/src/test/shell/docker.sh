@@ -9,7 +9,7 @@ image() { # FOLDER with the archive and the directory kafka-tools, as target/ ha
   while read -r from to; do
     rm -rf "$root$to"
     case $from in
-      target/mlog) mkdir "$root$to" && tar xzf "$1"/*.tar.gz --strip-components=1 --no-same-owner -C "$root$to" ;;
+      target/mlog) mkdir "$root$to" && tar xzf "$1"/mlog-[0-9]*.tar.gz --strip-components=1 --no-same-owner -C "$root$to" ;;
       target/*) cp -R --preserve=mode "$1/${from#target/}" "$root$to" ;;
       *) cp -R "$checkout/$from" "$root$to" && chmod -R go= "$root$to" ;; # as from a checkout that only its owner may read
     esac

@@ -27,7 +27,7 @@ admit_client() { # NAME FOLDER: gives the client the files of the first user, wi
 
 client_machine() {
   machine client 9
-  download client "$old"/*.tar.gz
+  download client "$old"/mlog-[0-9]*.tar.gz
   on client sh -c 'mkdir mlog && tar xzf mlog-*.tar.gz --strip-components=1 -C mlog'
 }
 
@@ -157,7 +157,7 @@ three_in_service() { [ "$(client cluster | grep -cw up)" = 3 ]; }
 tarball() { # tried by hand, made a service, upgraded under load
   client_machine
   machine log1 1
-  download log1 "$old"/*.tar.gz
+  download log1 "$old"/mlog-[0-9]*.tar.gz
   follow log1 "$install" "Try the archive" &
   wait_for 60 "the unpacked files" on log1 sh -c 'ls mlog-*/bin/await-ready'
   on log1 sh -c 'mlog-*/bin/await-ready 60 127.0.0.1:9094'
@@ -170,8 +170,32 @@ tarball() { # tried by hand, made a service, upgraded under load
   serves log1 10.94.0.1:9094
   own_java
   write log1:9094 1
-  download log1 "$new"/*.tar.gz
+  download log1 "$new"/mlog-[0-9]*.tar.gz
   follow log1 "$upgrade" "Upgrade an archive installation"
+  stop_writing
+  all_there log1:9094
+}
+
+portable() { # verified, run by hand, made a service and upgraded under load, with the machine's own Java
+  client_machine
+  machine log1 1
+  mkdir "$layers/log1/root/usr/lib/jvm/25"
+  mount --bind -o ro "$("$checkout/bin/find-jdk")" "$layers/log1/root/usr/lib/jvm/25"
+  download log1 "$old"/mlog-portable-*.tar.gz "$old/SHA256SUMS"
+  follow log1 "$install" "Choose a package"
+  follow log1 "$install" "Run the portable archive" MLOG_AOT=off &
+  wait_for 120 "the broker" on log1 sh -c 'mlog-portable-*/bin/await-ready 1 127.0.0.1:9094'
+  kill "$(java_of log1)"
+  wait
+
+  sed 's/mlog-\[0-9]/mlog-portable-/' "$install" "$upgrade" >"$layers/portable.md" # as the page instructs
+  follow log1 "$layers/portable.md" "Install the archive as a service"
+  follow log1 "$install" "Without security"
+  serves log1 10.94.0.1:9094
+  [[ $(on log1 sh -c 'readlink /proc/$(cat /run/mlog.pid)/exe') == */usr/lib/jvm/25/bin/java ]]
+  write log1:9094 1
+  download log1 "$new"/mlog-portable-*.tar.gz
+  follow log1 "$layers/portable.md" "Upgrade an archive installation"
   stop_writing
   all_there log1:9094
 }

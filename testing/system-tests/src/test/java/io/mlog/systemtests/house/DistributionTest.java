@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.config.Settings;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SecureFiles;
 import io.mlog.systemtests.harness.TlsBucket;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +54,9 @@ class DistributionTest {
     @TempDir static Path folder;
     private static CheckoutCopy copy;
 
+    /** The unpacked portable archive, which is read-only. */
+    private static Path portable;
+
     @BeforeAll
     @Timeout(600)
     static void make() throws Exception {
@@ -55,6 +65,134 @@ class DistributionTest {
         // The size of the archives does not matter here, so gzip uses its fastest level.
         Ran made = Commands.run(LIMIT, copy.make("dist").env("GZIP", "-1")).ok();
         assertThat(made.out()).contains(".tar.gz", ".deb").doesNotContain("building");
+        portable = Files.createDirectory(folder.resolve("Program Files"));
+        shell(
+                "tar xzf mlog-portable-*.tar.gz --strip-components=1 -C \"$1\"; chmod -R a-w \"$1\"",
+                portable);
+    }
+
+    /** Runs a script in target/, with the path as its argument. */
+    private static Ran shell(String script, Path argument) throws Exception {
+        String target = copy.root().resolve("target").toString();
+        return Commands.run(
+                        LIMIT,
+                        Launch.of("sh", "-ec", "cd \"$0\"; " + script, target, argument.toString()))
+                .ok();
+    }
+
+    private static Path built(String glob) throws Exception {
+        try (var files = Files.newDirectoryStream(copy.root().resolve("target"), glob)) {
+            return files.iterator().next();
+        }
+    }
+
+    @Test
+    void thePortableArchiveHasEveryNativeLibraryForBothArchitectures() throws Exception {
+        Map<String, Set<String>> libraries = NativeLibraries.in(portable);
+
+        assertThat(libraries)
+                .allSatisfy((library, architectures) ->
+                        assertThat(architectures).as(library).containsOnly("x86-64", "arm64"));
+        assertThat(libraries.keySet().toString())
+                .contains(NativeFallbackScenario.LIBRARIES)
+                .contains("ratis_thirdparty_netty_tcnative");
+    }
+
+    @Test
+    @Timeout(300)
+    void thePortableArchiveServesOnAJreWithAndWithoutNativeLibraries() throws Exception {
+        Tools.requireOrSkip("setpriv");
+        Path jre = folder.resolve("Java Runtime");
+        shell("cp -Rl runtime \"$1\"; rm -r \"$1/native\"", jre);
+        assertThat(jre.resolve("bin/javac")).doesNotExist();
+        try (BrokerProcess broker = BrokerProcess.in(folder.resolve("portable data"))) {
+            broker.program(portable.resolve("bin/server"))
+                    .environment("MLOG_JAVA_HOME", "")
+                    .environment("JAVA_HOME", jre.toString());
+            var scenario =
+                    new NativeFallbackScenario(
+                            broker, SecureFiles.secure(folder.resolve("secure"), broker));
+
+            scenario.runWithLibraries(Files.createDirectory(folder.resolve("temporary")));
+            assertThat(scenario.mappedFiles()).contains("Java Runtime/bin/java");
+            scenario.runWithoutLibraries(portable);
+        }
+    }
+
+    @Test
+    void thePortableArchiveReportsAMissingOrOldJava() throws Exception {
+        runOnTemporaryMachine("unsuitable-java.sh");
+    }
+
+    @Test
+    void everyPackageAndBillOfMaterialsHasAChecksum() throws Exception {
+        List<String> checked =
+                shell("LC_ALL=C sha256sum --strict -c \"$1\"", built("SHA256SUMS"))
+                        .out()
+                        .lines()
+                        .toList();
+
+        assertThat(checked).hasSize(7).contains(built("mlog-image-*").getFileName() + ": OK");
+        for (String glob : List.of("mlog-[0-9]*.tar.gz", "mlog-portable-*.tar.gz", "*.deb")) {
+            Path name = built(glob).getFileName();
+            assertThat(checked).contains(name + ": OK", name + ".cdx.json: OK");
+        }
+    }
+
+    @Test
+    void eachBillOfMaterialsListsExactlyWhatItsPackageContains() throws Exception {
+        Map<String, String> contents = jarHashes(portable, "");
+        assertThat(contents.keySet()).anyMatch(jar -> jar.startsWith("dist/lib/s3/"));
+        assertDescribes("mlog-portable-*.tar.gz", contents);
+
+        contents.put("runtime", "");
+        assertDescribes("mlog-[0-9]*.tar.gz", contents);
+        assertDescribes("*.deb", contents);
+
+        contents.putAll(jarHashes(built("kafka-tools"), "/usr/local/lib/kafka-tools/"));
+        assertThat(SbomFile.read(built("mlog-image-*")).sha256ByLocation()).isEqualTo(contents);
+    }
+
+    private static void assertDescribes(String glob, Map<String, String> contents)
+            throws Exception {
+        SbomFile sbom = SbomFile.read(built(glob + ".cdx.json"));
+        assertThat(sbom.packageSha256()).isEqualTo(SbomFile.sha256(built(glob)));
+        assertThat(sbom.sha256ByLocation()).isEqualTo(contents);
+    }
+
+    private static Map<String, String> jarHashes(Path directory, String prefix) throws Exception {
+        Map<String, String> hashes = new TreeMap<>();
+        for (Path file : Folders.files(directory)) {
+            if (file.toString().endsWith(".jar")) {
+                hashes.put(prefix + directory.relativize(file), SbomFile.sha256(file));
+            }
+        }
+        return hashes;
+    }
+
+    @Test
+    void theBillOfMaterialsListsTheLibrariesInsideJars() throws Exception {
+        List<String> urls = SbomFile.read(built("*.deb.cdx.json")).packageUrls();
+        String notice = Files.readString(portable.resolve("NOTICE")).toLowerCase(Locale.ROOT);
+
+        for (String library :
+                List.of("guava", "grpc-core", "jctools-core", "kafka_2.13", "openjdk")) {
+            assertThat(urls).anyMatch(url -> url.matches(".*/" + library + "@\\d.*"), library);
+        }
+        Path scripts =
+                copy.root().resolve("tools/console/src/main/resources/io/mlog/console/web/lib");
+        assertThat(Folders.files(scripts))
+                .isNotEmpty()
+                .allSatisfy(file -> {
+                    String name =
+                            file.getFileName()
+                                    .toString()
+                                    .split("\\.")[0]
+                                    .replace("hooks", "preact");
+                    var version = Pattern.compile(name + " ([0-9.]+) ").matcher(notice);
+                    assertThat(version.find()).as("NOTICE has the version of %s", name).isTrue();
+                    assertThat(urls).contains("pkg:npm/" + name + "@" + version.group(1));
+                });
     }
 
     @Test
@@ -85,13 +223,17 @@ class DistributionTest {
     @Test
     @Timeout(300)
     void theImageRunsTheCommandsOfKafkasImages() throws Exception {
+        runOnTemporaryMachine("image-commands.sh");
+    }
+
+    private static void runOnTemporaryMachine(String name) throws Exception {
         for (String tool : List.of("apt", "ip", "setpriv", "unshare")) {
             Tools.requireOrSkip(tool);
         }
         Tools.requireOrSkip(
                 Commands.run(LIMIT, InstallationsTest.ALONE.with("true")).exit() == 0,
                 "this user may make no namespaces");
-        Path script = copy.root().resolve("testing/system-tests/src/test/shell/image-commands.sh");
+        Path script = copy.root().resolve("testing/system-tests/src/test/shell/" + name);
         Launch launch = InstallationsTest.ALONE.with(script.toString(), copy.root().toString());
 
         Ran ran = Commands.run(LIMIT, launch.env("TMPDIR", folder.toString()));

@@ -51,9 +51,12 @@ class InstallationsTest {
     static void packageTwoVersions() throws Exception {
         Commands.run(LIMIT, Launch.bin("mlog", "--version")).ok();
         copy = CheckoutCopy.built(folder.resolve("mlog"));
-        for (String time : TIMES) {
-            make(time, folder.resolve(time));
-        }
+        make(TIMES.getLast(), folder.resolve(TIMES.getLast()));
+        // The version of a release does not depend on the time, but an upgrade needs two versions.
+        Files.writeString(
+                copy.root().resolve("scripts/release-name"),
+                "#!/bin/sh\necho 0.0.1 $SOURCE_DATE_EPOCH\n");
+        make(TIMES.getFirst(), folder.resolve(TIMES.getFirst()));
     }
 
     /** Makes the distribution of a commit of that time, and puts it there. */
@@ -68,14 +71,16 @@ class InstallationsTest {
 
     private static List<Path> archives(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().matches(".*\\.(tar\\.gz|deb)"))
+            return files.filter(file ->
+                            file.toString()
+                                    .matches(".*(\\.tar\\.gz|\\.deb|\\.cdx\\.json|SHA256SUMS)"))
                     .sorted()
                     .toList();
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"server", "bootstrap", "cluster", "tarball", "container"})
+    @ValueSource(strings = {"server", "bootstrap", "cluster", "tarball", "portable", "container"})
     void thePageInstallsUpgradesAndRestoresWithoutALostRecord(String scene) throws Exception {
         play(scene);
     }
@@ -122,7 +127,7 @@ class InstallationsTest {
     void theSameSourcesGiveTheSameBytes() throws Exception {
         List<Path> first = build("one", "022");
         List<Path> second = build("two", "077");
-        assertThat(first).hasSize(2);
+        assertThat(first).hasSize(8);
         for (int i = 0; i < first.size(); i++) {
             assertThat(second.get(i).getFileName()).isEqualTo(first.get(i).getFileName());
             assertThat(Files.mismatch(first.get(i), second.get(i))).isEqualTo(-1);

@@ -122,6 +122,28 @@ class PublishedTest {
         }
 
         @Test
+        void librariesHaveBillsOfMaterials() throws Exception {
+            assertThat(sbomOf("client").packageUrls())
+                    .map(url -> url.replaceAll("pkg:maven/(.*)/(.*)@.*", "$1:$2"))
+                    .containsExactlyInAnyOrderElementsOf(
+                            OF_THE_CLIENT.subList(1, OF_THE_CLIENT.size()));
+            assertThat(sbomOf("model").packageUrls()).hasSize(1);
+            assertThat(sbomOf("protocol").packageUrls().toString()).contains("/jackson-core@");
+            assertThat(sbomOf("test").packageUrls().toString())
+                    .contains("/mlog-broker@", "/kafka-clients@", "/zstd-jni@", "/ratis-server@")
+                    .doesNotContain("junit", "awssdk", "logback");
+        }
+
+        private static SbomFile sbomOf(String name) throws IOException {
+            return SbomFile.read(
+                    filesOf(published, "mlog-" + name).stream()
+                            .filter(file -> file.endsWith("-cyclonedx.json"))
+                            .map(Path::of)
+                            .findFirst()
+                            .orElseThrow());
+        }
+
+        @Test
         void artifactsHaveSourcesJavadocAndPomsThatStandAlone() throws Exception {
             for (String name : List.of("client", "model", "protocol", "test")) {
                 assertThat(filesOf(published, "mlog-" + name))
