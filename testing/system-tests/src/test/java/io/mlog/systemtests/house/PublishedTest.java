@@ -130,7 +130,7 @@ class PublishedTest {
             assertThat(sbomOf("model").packageUrls()).hasSize(1);
             assertThat(sbomOf("protocol").packageUrls().toString()).contains("/jackson-core@");
             assertThat(sbomOf("test").packageUrls().toString())
-                    .contains("/mlog-broker@", "/kafka-clients@", "/zstd-jni@", "/ratis-server@")
+                    .contains("/mlog-broker@", "/kafka-clients@", "/zstd-jni@", "/ratis-common@")
                     .doesNotContain("junit", "awssdk", "logback");
         }
 
