@@ -1,6 +1,8 @@
 package io.mlog.systemtests.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.Dependency.Predicates.dependencyOrigin;
+import static com.tngtech.archunit.core.domain.Dependency.Predicates.dependencyTarget;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -11,6 +13,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -26,22 +29,27 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * What docs/internals/architecture.md says about who may know what, as far as a compiled class
  * shows it.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
     /** Each module, and the modules it may import. A pom cannot allow more; it may allow less. */
     private static final Map<String, List<String>> MODULES =
@@ -200,11 +208,29 @@ final class ArchitectureTest {
                                     "features",
                                     "broker")));
 
-    private static final JavaClasses CLASSES =
+    /** A static field would keep these 300 MB in the heap of all later tests. */
+    private final JavaClasses product =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackages(
                             MODULES.keySet().stream().map(module -> "io.mlog." + module).toList());
+
+    /**
+     * One dependency for each pair of packages. An ArchUnit rule would match its patterns against
+     * every single dependency, which is slow.
+     */
+    private final Collection<Dependency> betweenPackages =
+            product.stream()
+                    .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                    .collect(
+                            Collectors.toMap(
+                                    each ->
+                                            List.of(
+                                                    each.getOriginClass().getPackageName(),
+                                                    each.getTargetClass().getPackageName()),
+                                    each -> each,
+                                    (first, _) -> first))
+                    .values();
 
     @TestFactory
     List<DynamicTest> moduleImportsOnlyTheModulesItMay() {
@@ -213,24 +239,18 @@ final class ArchitectureTest {
                 .toList();
     }
 
-    private static void checkImports(Map.Entry<String, List<String>> module) {
+    private void checkImports(Map.Entry<String, List<String>> module) {
         String[] others =
                 MODULES.keySet().stream()
                         .filter(other -> !other.equals(module.getKey()))
                         .filter(other -> !module.getValue().contains(other))
                         .map(other -> "io.mlog." + other + "..")
                         .toArray(String[]::new);
-        assertThat(CLASSES.that(resideInAPackage("io.mlog." + module.getKey() + "..")))
+        assertThat(product.that(resideInAPackage("io.mlog." + module.getKey() + "..")))
                 .isNotEmpty();
-        if (others.length > 0) {
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.mlog." + module.getKey() + "..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(others)
-                    .check(CLASSES);
-        }
+        assertThat(dependenciesOn(others))
+                .filteredOn(from("io.mlog." + module.getKey() + ".."))
+                .isEmpty();
     }
 
     @Test
@@ -248,7 +268,7 @@ final class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(Executor.class)
-                .check(CLASSES);
+                .check(product);
     }
 
     /** The constructor takes any string, and only a FindingCause has an entry in the runbook. */
@@ -259,17 +279,17 @@ final class ArchitectureTest {
                 .resideOutsideOfPackage("io.mlog.protocol")
                 .should()
                 .callConstructorWhere(target(owner(name("io.mlog.protocol.Finding"))))
-                .check(CLASSES);
+                .check(product);
     }
 
     @Test
     void featuresCreateNoThreadPoolAndNoSocket() {
-        RuntimeRules.FEATURES_USE_THE_RUNTIME.check(CLASSES);
+        RuntimeRules.FEATURES_USE_THE_RUNTIME.check(product);
     }
 
     @Test
     void onlyWorkersCreatesTheBrokersExecutors() {
-        RuntimeRules.ONE_EXECUTOR_FACTORY.check(CLASSES);
+        RuntimeRules.ONE_EXECUTOR_FACTORY.check(product);
     }
 
     @TestFactory
@@ -305,7 +325,7 @@ final class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(Random.class)
-                .check(CLASSES);
+                .check(product);
     }
 
     /**
@@ -337,7 +357,7 @@ final class ArchitectureTest {
                         RandomAccessFile.class)
                 .orShould()
                 .callMethod(FileChannel.class, "open", Path.class, java.nio.file.OpenOption[].class)
-                .check(CLASSES);
+                .check(product);
     }
 
     @TestFactory
@@ -394,24 +414,18 @@ final class ArchitectureTest {
 
     @Test
     void onlyTestsUseTheFixtures() {
-        noClasses()
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("io.mlog.fixtures..", "io.mlog.scale..")
-                .check(CLASSES);
+        assertThat(dependenciesOn("io.mlog.fixtures..", "io.mlog.scale..")).isEmpty();
     }
 
     /** Of Kafka's broker there is more in those jars than we have looked at. */
     @Test
     void nobodyKnowsWhatElseIsInTheJarsOfKafkasCoordinator() {
-        noClasses()
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "org.apache.kafka.timeline..",
-                        "org.apache.kafka.metadata..",
-                        "org.apache.kafka.deferred..")
-                .check(CLASSES);
+        assertThat(
+                        dependenciesOn(
+                                "org.apache.kafka.timeline..",
+                                "org.apache.kafka.metadata..",
+                                "org.apache.kafka.deferred.."))
+                .isEmpty();
     }
 
     /** So that a broker without groups loads nothing of the coordinator. */
@@ -427,28 +441,26 @@ final class ArchitectureTest {
                         "org.apache.kafka.image..",
                         "org.apache.kafka.server..",
                         "org.apache.kafka.storage..")
-                .check(CLASSES);
+                .check(product);
     }
 
-    private static DynamicTest onlyIn(String library, String... modules) {
+    private DynamicTest onlyIn(String library, String... modules) {
         return DynamicTest.dynamicTest(
                 library,
-                () -> {
-                    noClasses()
-                            .that()
-                            .resideOutsideOfPackages(modules)
-                            .should()
-                            .dependOnClassesThat()
-                            .resideInAPackage(library)
-                            .check(CLASSES);
-                    assertThat(CLASSES.that(resideInAnyPackage(modules)))
-                            .as("a rule about %s that no class could break", library)
-                            .anyMatch(type ->
-                                    type.getDirectDependenciesFromSelf().stream()
-                                            .anyMatch(dependency ->
-                                                    resideInAPackage(library)
-                                                            .test(dependency.getTargetClass())));
-                });
+                () ->
+                        assertThat(dependenciesOn(library))
+                                .isNotEmpty()
+                                .allMatch(from(modules), "from " + List.of(modules)));
+    }
+
+    private List<Dependency> dependenciesOn(String... packages) {
+        return betweenPackages.stream()
+                .filter(dependencyTarget(resideInAnyPackage(packages)))
+                .toList();
+    }
+
+    private static Predicate<Dependency> from(String... packages) {
+        return dependencyOrigin(resideInAnyPackage(packages));
     }
 
     /** And the extension of JUnit, when a test has failed. */
@@ -461,7 +473,7 @@ final class ArchitectureTest {
                 .accessField(System.class, "out")
                 .orShould()
                 .accessField(System.class, "err")
-                .check(CLASSES);
+                .check(product);
     }
 
     /** The client and mlog-test share the default locale with an application. */
@@ -473,7 +485,7 @@ final class ArchitectureTest {
                 .callMethod(Locale.class, "setDefault", Locale.class)
                 .orShould()
                 .callMethod(Locale.class, "setDefault", Locale.Category.class, Locale.class)
-                .check(CLASSES);
+                .check(product);
     }
 
     /** Unlike the broker, the libraries in api/ run in the default locale of an application. */
@@ -498,7 +510,7 @@ final class ArchitectureTest {
 
     @Test
     void everyPackageTellsItsPurposeAndIsNullMarked() {
-        for (JavaPackage module : CLASSES.getPackage("io.mlog").getSubpackagesInTree()) {
+        for (JavaPackage module : product.getPackage("io.mlog").getSubpackagesInTree()) {
             if (!module.getClasses().isEmpty()) {
                 assertThat(module.isAnnotatedWith(NullMarked.class)).as(module.getName()).isTrue();
             }
@@ -511,7 +523,7 @@ final class ArchitectureTest {
                 .matching("io.mlog.(**)")
                 .should()
                 .beFreeOfCycles()
-                .check(CLASSES);
+                .check(product);
     }
 
     /** What stands for nothing, and metaphors that only their author can read. */
@@ -523,6 +535,6 @@ final class ArchitectureTest {
                 .should()
                 .haveNameNotMatching(
                         ".*(Util|Utils|Helper|Manager|Impl|Door|Keeper|Talk|Letter|Seat)")
-                .check(CLASSES);
+                .check(product);
     }
 }
