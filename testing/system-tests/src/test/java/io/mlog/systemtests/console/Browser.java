@@ -21,14 +21,18 @@ import java.util.concurrent.TimeUnit;
 public final class Browser implements AutoCloseable {
     private static final String OUTCOME = "outcome: ";
 
+    /** Renders pages as Chromium does, but spends no CPU time on the browser's own windows. */
+    private static final String HEADLESS_SHELL = "chromium-headless-shell";
+
     private final BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
     private final Child node;
 
     public Browser() throws Exception {
-        Tools.requireOrSkip("chromium");
+        String program = Tools.isThere(HEADLESS_SHELL) ? HEADLESS_SHELL : "chromium";
+        Tools.requireOrSkip(program);
         NodeModules.requireOrSkip();
         String chromium =
-                Commands.run(Duration.ofSeconds(30), Launch.of("sh", "-c", "command -v chromium"))
+                Commands.run(Duration.ofSeconds(30), Launch.of("sh", "-c", "command -v " + program))
                         .ok()
                         .out()
                         .strip();
