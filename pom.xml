@@ -119,6 +119,7 @@
     <argLine/>
     <!-- Test JVMs are many and short, on few cores; a module whose tests run long sets others. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <test.pages/>
     <test.excludedGroups>tools</test.excludedGroups>
     <!-- Whether test classes of a module run side by side: concurrent or same_thread. -->
     <test.classes>same_thread</test.classes>
@@ -340,7 +341,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>@{argLine} ${test.jvm} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto</argLine>
+          <argLine>@{argLine} ${test.jvm} ${test.pages} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto</argLine>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <forkedProcessTimeoutInSeconds>840</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
@@ -468,6 +469,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- .ci/run activates this where the kernel supports it. -->
+      <id>huge-pages</id>
+      <activation><property><name>test.hugePages</name></property></activation>
+      <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
+    </profile>
     <profile>
       <!-- make test-system: only the modules that have a profile of this name run tests. -->
       <id>system</id>

@@ -47,7 +47,9 @@ class BadInputTest {
 
     @BeforeAll
     static void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        // Huge pages would add to the resident memory that these tests measure.
+        broker =
+                BrokerProcess.in(folder.resolve("data")).jvmOptions("-XX:-UseTransparentHugePages");
         broker.start();
     }
 

@@ -193,6 +193,12 @@ public final class BrokerProcess implements AutoCloseable {
             }
         }
         launch = launch.with(flags.toArray(String[]::new));
+        // Huge pages add resident memory. A test that measures it replaces this value with
+        // jvmOptions.
+        launch =
+                launch.env(
+                        "MLOG_JVM_OPTS",
+                        Launch.JVM_OPTIONS + " " + String.join(" ", Launch.HUGE_PAGES));
         for (var variable : environment.entrySet()) {
             launch = launch.env(variable.getKey(), variable.getValue());
         }

@@ -57,6 +57,7 @@ public enum KafkaRelease {
                 };
         return java.with("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", "-Xmn64m")
                 .with("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote")
+                .with(Launch.HUGE_PAGES.toArray(String[]::new))
                 .with("-XX:-UsePerfData", "-Djava.io.tmpdir=" + directory);
     }
 

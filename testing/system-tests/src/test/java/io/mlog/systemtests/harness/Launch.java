@@ -5,6 +5,7 @@ import io.mlog.scale.Scale;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +41,15 @@ public record Launch(
             CI_SCALE
                     ? "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0"
                     : "";
+
+    /**
+     * The option for huge pages, if this JVM has it. It saves CPU time in brokers, but not in
+     * commands.
+     */
+    static final List<String> HUGE_PAGES =
+            ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                    .filter("-XX:+UseTransparentHugePages"::equals)
+                    .toList();
 
     public Launch {
         command = List.copyOf(command);
