@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
 import java.io.ByteArrayOutputStream;
@@ -49,6 +50,21 @@ class RemoteReadsTest {
 
             assertThat(log.read(offset, maxBytes)).isEqualTo(expected.toByteArray());
         }
+    }
+
+    @Test
+    void aReaderThatFollowsTheUploadsLeavesNoOldManifestsInMemory() throws IOException {
+        TieredPartition log = remoteLogOf(1, 100);
+        int uploads = 60;
+        for (int offset = 1; offset <= uploads; offset++) {
+            byte[] batch = log.produce(100);
+            log.pass(TieredPartition.UPLOAD_MS);
+            log.uploadAndDropLocally();
+            assertThat(log.read(offset, 1)).isEqualTo(batch);
+        }
+        assertThat(log.memory.usedBytes(MemoryKind.REMOTE_INDEXES))
+                .as("an extent, a footer and a chunk for each upload")
+                .isBetween(uploads * 1000L, uploads * 2000L);
     }
 
     @Test

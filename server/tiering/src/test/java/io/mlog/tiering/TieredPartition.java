@@ -122,7 +122,7 @@ final class TieredPartition implements MetadataLog {
     private final MetadataMachine machine = new MetadataMachine(MetadataImage.EMPTY);
     private final ObjectStore directory = new DirectoryObjectStore(files, STORE);
     private final HostedPartitions hosted = new HostedPartitions();
-    private final MemoryBudget memory = new MemoryBudget(200 << 20);
+    final MemoryBudget memory = new MemoryBudget(200 << 20);
     final Tiering tiering;
 
     TieredPartition(Map<String, String> configs) throws IOException {

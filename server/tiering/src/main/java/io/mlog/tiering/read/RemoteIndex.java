@@ -32,7 +32,7 @@ public final class RemoteIndex {
             new LinkedHashMap<>(16, 0.75f, true); // guarded by this
     private volatile long bytes; // changed under the monitor
 
-    private record Kept(Object value, long bytes) {}
+    private record Kept(String key, Object value, long bytes) {}
 
     private interface Load<T> {
         T run() throws IOException;
@@ -171,9 +171,11 @@ public final class RemoteIndex {
         return extents.subList(Extent.firstAfter(extents, offset), extents.size());
     }
 
+    /** Each upload writes a new manifest, which takes the slot of the partition's previous one. */
     private Manifest manifest(TopicIdPartition partition, RemoteLog log) throws IOException {
         return cached(
-                partition + Keys.manifest(log.version()),
+                partition.toString(),
+                Keys.manifest(log.version()),
                 Manifest.class,
                 () -> objects.manifest(partition, log.version()).withoutProducers(),
                 it -> (long) EXTENT_BYTES * (it.pages().size() + it.objects().size()));
@@ -197,22 +199,29 @@ public final class RemoteIndex {
 
     private <T> T cached(String key, Class<T> type, Load<T> load, ToLongFunction<T> size)
             throws IOException {
+        return cached(key, key, type, load, size);
+    }
+
+    private <T> T cached(
+            String slot, String key, Class<T> type, Load<T> load, ToLongFunction<T> size)
+            throws IOException {
         synchronized (this) {
-            Kept known = kept.get(key);
-            if (known != null) {
+            Kept known = kept.get(slot);
+            if (known != null && known.key.equals(key)) {
                 return type.cast(known.value);
             }
         }
         T value = load.run();
-        keep(key, new Kept(value, ENTRY_BYTES + size.applyAsLong(value)));
+        keep(slot, new Kept(key, value, ENTRY_BYTES + size.applyAsLong(value)));
         return value;
     }
 
-    private synchronized void keep(String key, Kept entry) {
-        if (entry.bytes > limitBytes.getAsLong() || kept.putIfAbsent(key, entry) != null) {
+    private synchronized void keep(String slot, Kept entry) {
+        if (entry.bytes > limitBytes.getAsLong()) {
             return;
         }
-        bytes += entry.bytes;
+        Kept replaced = kept.put(slot, entry);
+        bytes += entry.bytes - (replaced == null ? 0 : replaced.bytes);
         shrink();
     }
 
