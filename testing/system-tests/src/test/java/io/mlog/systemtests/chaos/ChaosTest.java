@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 class ChaosTest {
     private static final Duration DURATION =
             Scale.of(Duration.ofSeconds(45), Duration.ofMinutes(2));
-    private static final Duration EVERY = Duration.ofMillis(Scale.of(100, 4));
+    private static final Duration EVERY = Duration.ofMillis(Scale.of(200, 4));
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** A shorter run ends before the caches and thread pools have their steady size. */

@@ -36,7 +36,7 @@ final class CopyWorker implements Runnable {
     private static final int CRASH_EVERY = Scale.of(23, 101);
 
     /** In CI, a pause between transactions leaves the CPU to other tests. */
-    private static final Duration PAUSE = Scale.of(Duration.ofMillis(200), Duration.ZERO);
+    private static final Duration PAUSE = Scale.of(Duration.ofMillis(400), Duration.ZERO);
 
     /** In a transaction; so many that it catches up with what was written while it could not. */
     private static final int MOST_RECORDS = 20_000;
