@@ -13,10 +13,10 @@ import org.xerial.snappy.SnappyError;
  * Access to the codec libraries, so that a library that cannot be loaded on this machine makes only
  * its own codec unsupported. They are loaded when their codec is first used.
  */
-public final class NativeCodec {
+final class NativeCodec {
     /** A call into a library. */
     @FunctionalInterface
-    public interface Call<T> {
+    interface Call<T> {
         T run() throws IOException;
     }
 
@@ -30,12 +30,12 @@ public final class NativeCodec {
      *
      * @throws MlogException UNSUPPORTED_COMPRESSION_TYPE when the library cannot be loaded
      */
-    public static <T> T call(Codec codec, Call<T> call) throws IOException {
+    static <T> T call(Codec codec, Call<T> call) throws IOException {
         try {
             return call.run();
         } catch (LinkageError | SnappyError e) {
             String message =
-                    "the broker cannot load the native library for %s (%s). If its temporary directory is read-only or noexec, restart it with MLOG_JVM_OPTS=-Djava.io.tmpdir=DIR. gzip and lz4 need no native library"
+                    "the broker cannot load the native library for %s (%s). If its temporary directory is read-only or noexec, restart it with MLOG_JVM_OPTS=-Djava.io.tmpdir=DIR; or use another compression type"
                             .formatted(
                                     codec.name().toLowerCase(Locale.ROOT),
                                     e.toString().lines().findFirst().orElse(""));

@@ -3,8 +3,6 @@ package io.mlog.links.copy;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
-import io.mlog.records.Codec;
-import io.mlog.records.NativeCodec;
 import io.mlog.records.Room;
 import io.mlog.records.SnappyBlocks;
 import java.io.ByteArrayOutputStream;
@@ -44,8 +42,7 @@ public final class LegacyBatches {
      * result's capacity stays taken from {@code room}.
      *
      * @param fromOffset earlier records are omitted, because compaction moves the start of a set
-     * @throws MlogException CORRUPT_MESSAGE, UNSUPPORTED_COMPRESSION_TYPE, or a failure of {@link
-     *     Room#take}
+     * @throws MlogException CORRUPT_MESSAGE, or a failure of {@link Room#take}
      */
     public static ByteBuffer convert(ByteBuffer records, long fromOffset, Room room) {
         ByteArrayOutputStream converted = new ByteArrayOutputStream();
@@ -81,14 +78,6 @@ public final class LegacyBatches {
             throws IOException {
         AbstractLegacyRecordBatch outer =
                 message(MemoryRecords.readableRecords(bytes).firstBatch());
-        return NativeCodec.call(
-                Codec.of(outer.compressionType().id),
-                () -> convertOne(outer, bytes, fromOffset, room));
-    }
-
-    private static ByteBuffer convertOne(
-            AbstractLegacyRecordBatch outer, ByteBuffer bytes, long fromOffset, Room room)
-            throws IOException {
         Compression codec = Compression.of(outer.compressionType()).build();
         ByteBuffer plain = outer.isCompressed() ? decompress(outer, codec, room) : bytes;
         room.take(outer.isCompressed() ? 0 : (long) COPIES * plain.remaining());

@@ -68,11 +68,9 @@ final class NativeFallbackScenario {
                         "--config",
                         "max.compaction.lag.ms=1")
                 .ok();
-        for (String codec : List.of("zstd", "snappy")) {
-            assertThatThrownBy(() -> produce(codec))
-                    .hasCauseInstanceOf(UnsupportedCompressionTypeException.class);
-        }
-        for (String codec : List.of("lz4", "gzip", "none")) {
+        assertThatThrownBy(() -> produce("zstd"))
+                .hasCauseInstanceOf(UnsupportedCompressionTypeException.class);
+        for (String codec : List.of("snappy", "lz4", "gzip", "none")) {
             produce(codec);
         }
         Ran consume = security.mlog("consume", TOPIC, "--from-beginning", "--until-end");
@@ -89,7 +87,7 @@ final class NativeFallbackScenario {
 
         assertThat(consumeWithKafkaClient()).isEqualTo(acknowledged);
         assertThat(mappedFiles()).doesNotContain(LIBRARIES);
-        assertThat(broker.process().output()).contains("cannot load the native library for snappy");
+        assertThat(broker.process().output()).contains("cannot load the native library for zstd");
     }
 
     private void start(Path temporaryDirectory) throws Exception {
