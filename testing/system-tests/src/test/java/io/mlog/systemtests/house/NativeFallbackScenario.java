@@ -58,6 +58,7 @@ final class NativeFallbackScenario {
     void runWithoutLibraries(Path readOnlyDirectory) throws Exception {
         broker.kill9();
         broker.flag("--compaction-check-interval-ms", "100");
+        broker.flag("--retention-check-interval-ms", "100"); // This check rolls the segment.
         start(readOnlyDirectory);
         security.mlog(
                         "topic",
