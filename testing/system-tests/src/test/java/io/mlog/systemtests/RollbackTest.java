@@ -33,7 +33,11 @@ class RollbackTest {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             UpgradeTest.startRelease(cluster, "3c7437a1", true);
             try (UpgradeApplications applications = new UpgradeApplications(cluster);
-                    NumberWriter writer = new NumberWriter("kafka", new KafkaSink(cluster.addresses(), TOPIC), Scale.of(20, 500))) {
+                    NumberWriter writer =
+                            new NumberWriter(
+                                    "kafka",
+                                    new KafkaSink(cluster.addresses(), TOPIC),
+                                    Scale.of(20, 500))) {
                 applications.start();
                 for (int node = 1; node <= UPGRADED; node++) {
                     BrokerProcess broker = safeToStop(cluster.node(node));
@@ -60,7 +64,10 @@ class RollbackTest {
     }
 
     private static BrokerProcess safeToStop(BrokerProcess broker) {
-        Await.until(LIMIT, broker.address() + " is safe to stop", () -> broker.http("/safe-to-stop").statusCode() == 200);
+        Await.until(
+                LIMIT,
+                broker.address() + " is safe to stop",
+                () -> broker.http("/safe-to-stop").statusCode() == 200);
         return broker;
     }
 }

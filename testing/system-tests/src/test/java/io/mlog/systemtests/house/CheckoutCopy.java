@@ -1,8 +1,7 @@
 package io.mlog.systemtests.house;
 
-import java.time.Duration;
-import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -48,13 +48,19 @@ final class CheckoutCopy {
     }
 
     /** A shallow clone from the checkout's Git URL, which lacks uncommitted changes. */
-static CheckoutCopy cloned(Path root) throws IOException, InterruptedException {
-Launch clone = Launch.of("git", "clone", "--depth=1", Checkout.root().toUri().toString(), root.toString());
-Commands.run(Duration.ofMinutes(2), clone).ok();
-return new CheckoutCopy(root);
-}
+    static CheckoutCopy cloned(Path root) throws IOException, InterruptedException {
+        Launch clone =
+                Launch.of(
+                        "git",
+                        "clone",
+                        "--depth=1",
+                        Checkout.root().toUri().toString(),
+                        root.toString());
+        Commands.run(Duration.ofMinutes(2), clone).ok();
+        return new CheckoutCopy(root);
+    }
 
-Path root() {
+    Path root() {
         return root;
     }
 

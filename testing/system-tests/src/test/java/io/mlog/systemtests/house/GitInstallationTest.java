@@ -27,32 +27,53 @@ class GitInstallationTest {
     @Timeout(1800)
     void aCloneBuildsServesAndKeepsItsRecords() throws Exception {
         CheckoutCopy clone = CheckoutCopy.cloned(folder.resolve("my projects/mlog"));
-        Path link = Files.createSymbolicLink(folder.resolve("mlog"), clone.root().resolve("bin/mlog"));
+        Path link =
+                Files.createSymbolicLink(folder.resolve("mlog"), clone.root().resolve("bin/mlog"));
         Launch mlog = Launch.of("env", "-u", "JAVA_HOME", "-C", folder.toString(), link.toString());
         Path line = Files.writeString(folder.resolve("line"), "hello, mlog\n");
 
         try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
-            String flags = broker.ownFlags().entrySet().stream().map(flag -> flag.getKey() + " " + flag.getValue()).collect(Collectors.joining(" "));
+            String flags =
+                    broker.ownFlags().entrySet().stream()
+                            .map(flag -> flag.getKey() + " " + flag.getValue())
+                            .collect(Collectors.joining(" "));
             broker.start(clone.make("run", "ARGS=" + flags), LIMIT);
             run(mlog.with("produce", "greetings", "-b", broker.address()).from(line));
-            Await.until(LIMIT, "make run has created the startup caches", () -> countCaches(clone) == 2);
-// The broker is a child of make.
-ProcessHandle.of(broker.process().pid()).orElseThrow().descendants().forEach(ProcessHandle::destroyForcibly);
-broker.process().awaitExit(LIMIT);
+            Await.until(
+                    LIMIT,
+                    "make run has created the startup caches",
+                    () -> countCaches(clone) == 2);
+            // The broker is a child of make.
+            ProcessHandle.of(broker.process().pid())
+                    .orElseThrow()
+                    .descendants()
+                    .forEach(ProcessHandle::destroyForcibly);
+            broker.process().awaitExit(LIMIT);
             broker.program(clone.root().resolve("bin/server")).start();
 
-            assertThat(run(mlog.with("consume", "greetings", "--from-beginning", "--until-end", "-b", broker.address())))
+            assertThat(
+                            run(
+                                    mlog.with(
+                                            "consume",
+                                            "greetings",
+                                            "--from-beginning",
+                                            "--until-end",
+                                            "-b",
+                                            broker.address())))
                     .isEqualTo("hello, mlog");
         }
-        assertThat(run(mlog.with("--version"))).contains(run(git(Checkout.root()).with("rev-parse", "--short=10", "HEAD")));
+        assertThat(run(mlog.with("--version")))
+                .contains(run(git(Checkout.root()).with("rev-parse", "--short=10", "HEAD")));
         assertThat(run(git(clone.root()).with("status", "--porcelain"))).isEmpty();
     }
 
     private static long countCaches(CheckoutCopy clone) throws Exception {
-try (var files = Files.list(clone.root().resolve("dist"))) { return files.filter(file -> file.toString().endsWith(".aot")).count(); }
-}
+        try (var files = Files.list(clone.root().resolve("dist"))) {
+            return files.filter(file -> file.toString().endsWith(".aot")).count();
+        }
+    }
 
-private static Launch git(Path repository) {
+    private static Launch git(Path repository) {
         return Launch.of("git", "-C", repository.toString());
     }
 

@@ -67,7 +67,8 @@ class MakeTest {
         String makefile = Files.readString(copy.root().resolve("Makefile"));
         TreeSet<String> tested = new TreeSet<>(HERE);
         tested.addAll(DistributionTest.TARGETS);
-        tested.addAll(PublishedTest.TARGETS); tested.addAll(ReleaseCheckTest.TARGETS);
+        tested.addAll(PublishedTest.TARGETS);
+        tested.addAll(ReleaseCheckTest.TARGETS);
         tested.addAll(MakeFromScratchTest.TARGETS);
         assertThat(phonyTargets(makefile)).isEqualTo(tested);
     }

@@ -59,26 +59,33 @@ class ReleaseCheckTest {
         assertThat(shell("CHECK=$$ exec scripts/release-check").exit()).isEqualTo(130);
         Ran interim = shell("scripts/release-check --table");
         assertThat(interim.exit()).isOne();
-        assertThat(table(interim)).contains("| slow-power | passed | 2 |", "| slow-systemtests | not run |");
+        assertThat(table(interim))
+                .contains("| slow-power | passed | 2 |", "| slow-systemtests | not run |");
 
         Ran resumed = shell("make release-check SCALE=0").ok();
 
-        assertThat(String.join(" ", calls())).isEqualTo("ci power KillTest KillTest UpgradeTest " + "10000 ".repeat(10) + "1h");
-        assertThat(table(resumed)).contains("| upgrades | passed |", "| 100000-seeds | passed | 20 |").doesNotContain("not run", "older");
+        assertThat(String.join(" ", calls()))
+                .isEqualTo("ci power KillTest KillTest UpgradeTest " + "10000 ".repeat(10) + "1h");
+        assertThat(table(resumed))
+                .contains("| upgrades | passed |", "| 100000-seeds | passed | 20 |")
+                .doesNotContain("not run", "older");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "echo '2 tests in 1 class: 0 failed, 0 skipped'; exit 1",
-        "echo '2 tests in 1 class: 0 failed, 1 skipped'",
-        "echo '0 tests in 0 classes: 0 failed, 0 skipped'"})
+    @ValueSource(
+            strings = {
+                "echo '2 tests in 1 class: 0 failed, 0 skipped'; exit 1",
+                "echo '2 tests in 1 class: 0 failed, 1 skipped'",
+                "echo '0 tests in 0 classes: 0 failed, 0 skipped'"
+            })
     void aFailedSkippedOrEmptyStepFailsAndTheNextStepRuns(String suite) throws Exception {
         Files.writeString(folder.resolve("KillTest"), suite);
 
         Ran ran = shell("scripts/release-check slow-systemtests ci");
 
         assertThat(ran.exit()).isOne();
-        assertThat(table(ran)).contains("| slow-systemtests | FAILED KillTest |", "| ci | passed |");
+        assertThat(table(ran))
+                .contains("| slow-systemtests | FAILED KillTest |", "| ci | passed |");
     }
 
     @Test
@@ -109,14 +116,18 @@ class ReleaseCheckTest {
 
     @Test
     void anUnknownRowAnotherRunAndUncommittedChangesAreRejected() throws Exception {
-        assertThat(shell("scripts/release-check ci powr").err()).contains("no row 'powr'", "slow-power");
-        assertThat(shell("flock target/release-check/lock scripts/release-check").err()).contains("another run");
+        assertThat(shell("scripts/release-check ci powr").err())
+                .contains("no row 'powr'", "slow-power");
+        assertThat(shell("flock target/release-check/lock scripts/release-check").err())
+                .contains("another run");
         assertThat(shell("touch new; scripts/release-check").err()).contains("uncommitted changes");
         assertThat(folder.resolve("calls")).doesNotExist();
     }
 
     private String commit() throws Exception {
-        shell("git add . && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m test").ok();
+        shell(
+                        "git add . && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m test")
+                .ok();
         return shell("git rev-parse --short=10 HEAD").ok().out().strip();
     }
 
@@ -131,7 +142,12 @@ class ReleaseCheckTest {
     private Ran shell(String script) throws Exception {
         return Commands.run(
                 Duration.ofSeconds(50),
-                Launch.of("env", "-i", "PATH=" + System.getenv("PATH"), "ROOT=" + Checkout.root(), "STATE=" + folder)
+                Launch.of(
+                                "env",
+                                "-i",
+                                "PATH=" + System.getenv("PATH"),
+                                "ROOT=" + Checkout.root(),
+                                "STATE=" + folder)
                         .with("bash", "-ec", "cd \"$STATE/my checkout\"\n" + script));
     }
 }
