@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Three real brokers under load while everything goes wrong, one thing after the other, drawn from
- * a seed that is printed: {@code -Dmlog.seed=…} draws the same again. After a failure the data and
- * logs of the brokers stay in {@code testing/system-tests/target/chaos}.
+ * Runs three brokers with all features under load, and injects one fault after another. The seed is
+ * printed, and {@code -Dmlog.seed=N} repeats the same faults. After a failure the data and logs of
+ * the brokers stay in {@code testing/system-tests/target/chaos}.
  */
 class ChaosTest {
     private static final Duration DURATION =
@@ -84,7 +84,6 @@ class ChaosTest {
             clusters.start(!System.getProperty("mlog.chaos.secure", "").isEmpty());
             try (ObservedTopic topic =
                     ObservedTopic.create(cluster.processes(), TOPIC, PARTITIONS)) {
-
                 growth = playWithJobs(seed, clusters, duration, topic);
             } catch (Exception | AssertionError e) {
                 clusters.saveEvidence(e);

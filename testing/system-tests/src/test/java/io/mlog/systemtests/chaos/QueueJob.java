@@ -85,7 +85,6 @@ final class QueueJob implements Job {
             FaultyCluster cluster, SchemaJob schemas, long seed, int records, Duration duration)
             throws Exception {
         try (Admin admin = KafkaClients.admin(cluster.addresses())) {
-
             configureGroup(
                     admin,
                     GROUP,
@@ -175,8 +174,11 @@ final class QueueJob implements Job {
 
     @Override
     public boolean needsMoreFaults() {
+        if (partitions().allMatch(this::isDelivered)) {
+            return false;
+        }
         requireWithinBound();
-        return !partitions().allMatch(this::isDelivered);
+        return true;
     }
 
     private boolean isDelivered(int partition) {

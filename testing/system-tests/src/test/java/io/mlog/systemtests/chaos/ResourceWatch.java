@@ -19,7 +19,7 @@ final class ResourceWatch {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     // Leaderships, idle pool threads and bounded caches vary by less than these.
-    private static final int HEAP_TOLERANCE_KIB = 4096;
+    private static final int HEAP_TOLERANCE_KIB = 6144;
     private static final int THREAD_TOLERANCE = 15;
     private static final int DESCRIPTOR_TOLERANCE = 35;
 

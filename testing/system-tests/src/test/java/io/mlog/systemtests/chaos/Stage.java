@@ -1,6 +1,7 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.chaos.Fault.Neighbour;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.ObservedTopic;
@@ -15,7 +16,9 @@ import java.util.stream.Stream;
  * how long they last, and what is told of them. One thread.
  */
 final class Stage {
-    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(60);
+    /** In CI, other tests share the CPU. */
+    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(Scale.of(120, 60));
+
     private static final Duration IN_SYNC_LIMIT = Duration.ofSeconds(90);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
