@@ -31,6 +31,7 @@ class ReleaseCheckTest {
             #!/bin/sh
             echo "${1:-ci}$SCALE" >>"$STATE/calls"
             if mv "$STATE/${1:-ci}" "$STATE/once" 2>/dev/null; then . "$STATE/once"; exit; fi
+            printf '\\033[0m'
             echo '2 tests in 1 class: 0 failed, 0 skipped'
             END
             chmod +x .ci/*
