@@ -68,11 +68,13 @@ class SupportBundleTest {
                     password.toString());
             mlog(broker, "quota", "set", "--client-id", KEY, "--producer-byte-rate", "1000").ok();
 
-            for (String planted : List.of(KEY, "PLANTEDtypo", "PLANTEDurl", "PLANTEDrecord")) {
+            for (String planted :
+                    List.of(KEY, "PLANTEDtypo", "cannot load oauth-keys", "PLANTEDrecord")) {
                 Await.eventually(
                         () -> planted + " in " + broker.process().output(),
                         () -> broker.process().output().contains(planted));
             }
+            assertThat(broker.process().output()).doesNotContain("PLANTEDurl", "PLANTEDquery");
 
             Map<String, String> files = bundle(broker, "all.zip", "30s");
 
