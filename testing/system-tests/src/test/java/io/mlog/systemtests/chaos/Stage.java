@@ -1,7 +1,6 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.fixtures.Await;
-import io.mlog.scale.Scale;
 import io.mlog.systemtests.chaos.Fault.Neighbour;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.ObservedTopic;
@@ -16,9 +15,7 @@ import java.util.stream.Stream;
  * how long they last, and what is told of them. One thread.
  */
 final class Stage {
-    /** In CI, other tests share the CPU. */
-    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(Scale.of(120, 60));
-
+    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(60);
     private static final Duration IN_SYNC_LIMIT = Duration.ofSeconds(90);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
