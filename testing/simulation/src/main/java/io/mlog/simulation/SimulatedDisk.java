@@ -6,6 +6,7 @@ import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -145,18 +146,15 @@ final class SimulatedDisk {
     }
 
     private Optional<Path> lastSegment(Path partition) throws IOException {
-        return files.list(partition).stream()
-                .filter(file -> file.toString().endsWith(".log"))
+        return SegmentFiles.list(files, partition, "").stream()
+                .map(SegmentFiles::log)
                 .max(Comparator.naturalOrder());
     }
 
     private boolean hasClosedSegments() throws IOException {
         for (Path partition : files.list(DATA)) {
             if (files.isDirectory(partition)
-                    && files.list(partition).stream()
-                                    .filter(file -> file.toString().endsWith(".log"))
-                                    .count()
-                            > 1) {
+                    && SegmentFiles.list(files, partition, "").size() > 1) {
                 return true;
             }
         }

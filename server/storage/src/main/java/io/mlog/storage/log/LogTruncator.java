@@ -24,12 +24,19 @@ final class LogTruncator {
     private final LogFlush flush;
     private final JournalLink journal;
     private final LogCompactor compactor;
+    private final KeptSegments keptSegments;
 
-    LogTruncator(LogState log, LogFlush flush, JournalLink journal, LogCompactor compactor) {
+    LogTruncator(
+            LogState log,
+            LogFlush flush,
+            JournalLink journal,
+            LogCompactor compactor,
+            KeptSegments keptSegments) {
         this.journal = journal;
         this.log = log;
         this.flush = flush;
         this.compactor = compactor;
+        this.keptSegments = keptSegments;
     }
 
     /** Truncates the log to {@code offset}, which is below its end. Blocks. */
@@ -122,6 +129,9 @@ final class LogTruncator {
                             : log.search().locate(segment, offset, segment.boundaries(), end);
             long largest = log.search().maxTimestamp(segment, cut);
             endWith(list, kept, cut);
+            for (int i = list.length - 1; i > kept; i--) {
+                log.dropped().add(list[i]);
+            }
             segment.truncate(cut, largest);
             makeCutDurable(segment, list.length > kept + 1);
             log.endAt(cut.offset());
@@ -131,18 +141,13 @@ final class LogTruncator {
         }
     }
 
-    /**
-     * Lowers the checkpoints to {@code cut} in segment {@code kept}, and drops the later segments.
-     */
+    /** Lowers the checkpoints to {@code cut} in segment {@code kept}, and makes it the last one. */
     private void endWith(Segment[] list, int kept, BatchBoundary cut) throws IOException {
         LogPosition flushed = flush.flushed();
         compactor.endAt(cut.offset());
         flush.lowerTo(new LogPosition(list[kept].baseOffset(), cut.position(), cut.offset()));
         saveCheckpoints(cut.offset(), () -> flush.restartAt(flushed));
         log.segments().keepFirst(kept + 1);
-        for (int i = list.length - 1; i > kept; i--) {
-            log.dropped().add(list[i]);
-        }
     }
 
     /**
@@ -183,13 +188,24 @@ final class LogTruncator {
                 });
         // Dropping an empty segment frees no space, so a full disk could reject its replacement.
         if (!isEmptyAt(list, offset)) {
-            for (int i = list.length - 1; i >= 0; i--) {
-                log.dropped().add(list[i]);
-            }
+            dropForRestart(list, 0, offset, epochs);
             log.segments().replaceAll(first(log.context().files(offset)));
         }
         log.segments().active().force();
         log.store().syncDirectory(log.directory());
+    }
+
+    /** Drops the segments from index {@code first}. A corrupt log keeps what it must copy again. */
+    private void dropForRestart(Segment[] list, int first, long offset, LeaderEpochs epochs)
+            throws IOException {
+        for (int i = list.length - 1; i >= first; i--) {
+            BatchBoundary end = list[i].end();
+            if (log.health().isDamaged() && end.position() > 0 && end.offset() > offset) {
+                keptSegments.add(list[i], epochs);
+            } else {
+                log.dropped().add(list[i]);
+            }
+        }
     }
 
     private boolean isEmptyAt(Segment[] list, long offset) throws IOException {
@@ -216,6 +232,7 @@ final class LogTruncator {
             return false;
         }
         endWith(list, kept, list[kept].end());
+        dropForRestart(list, kept + 1, offset, log.epochs());
         log.store().syncDirectory(log.directory());
         log.dropped().reap(); // Makes room for the next recovery point.
         return true;

@@ -58,6 +58,7 @@ public final class PartitionLog {
     private final LogScrubber scrubber;
     private final LogAppender appender;
     private final LogCompactor compactor;
+    private final KeptSegments kept;
     private final LogTruncator truncator;
     private final Retention retention;
     private final ProducerBase producerBase;
@@ -90,7 +91,8 @@ public final class PartitionLog {
         this.scrubber = new LogScrubber(log);
         this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
-        this.truncator = new LogTruncator(log, flush, journal, compactor);
+        this.kept = new KeptSegments(log, journal);
+        this.truncator = new LogTruncator(log, flush, journal, compactor, kept);
         this.retention = new Retention(log, appender, truncator);
         this.producerBase = new ProducerBase(log, flush, producers, snapshots);
         recovered.report().damages().forEach(log.health()::damaged);
@@ -164,8 +166,8 @@ public final class PartitionLog {
 
     /**
      * Removes all records: afterwards the log is empty, starts and ends at {@code offset}, and
-     * everything below it counts as durable. Damaged records are gone, too. Blocks as {@link
-     * #truncateTo} does.
+     * everything below it counts as durable. A corrupt log leaves {@link KeptSegments}. Blocks as
+     * {@link #truncateTo} does.
      */
     public void restartAt(long offset) {
         log.health().check();
@@ -552,9 +554,10 @@ public final class PartitionLog {
 
     // ---- upkeep
 
-    /** Unlinks the dropped segments that no reader holds any more. */
+    /** Unlinks the dropped segments that no reader holds, and the kept ones that were replaced. */
     public void reapDeleted() {
         log.dropped().reap();
+        kept.deleteReplaced();
     }
 
     /**

@@ -52,7 +52,7 @@ public final class UncheckedTail {
 
     private static Path lastSegment(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".log"))
+            return files.filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
                     .max(Path::compareTo)
                     .orElseThrow();
         }

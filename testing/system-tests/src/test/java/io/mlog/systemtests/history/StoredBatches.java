@@ -38,7 +38,7 @@ final class StoredBatches implements Closeable {
     static StoredBatches of(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return new StoredBatches(
-                    files.filter(file -> file.getFileName().toString().endsWith(".log"))
+                    files.filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
                             .sorted()
                             .toList());
         }
