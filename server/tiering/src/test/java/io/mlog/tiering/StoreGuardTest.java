@@ -59,7 +59,8 @@ final class StoreGuardTest {
     }
 
     @Test
-    void aBrokerThatLosesTheRaceForTheFirstIdentityJudgesItsStoreInTheSameCheck() {
+    void aBrokerThatLosesTheRaceForTheFirstIdentityJudgesItsStoreInTheSameCheck()
+            throws IOException {
         Queue<Runnable> steps = new ArrayDeque<>();
         Broker late = new Broker(cluster, cluster.store, true, steps::add);
         Broker misplaced = new Broker(cluster, elsewhere.store, false, steps::add);
@@ -74,6 +75,7 @@ final class StoreGuardTest {
         assertThat(late.guard.failure()).isEmpty();
         assertThat(late.guard.isConfirmed()).isTrue();
         assertThat(misplaced.guard.verdict().state()).isEqualTo(State.WRONG_STORE);
+        assertThat(elsewhere.keys("")).isEmpty();
     }
 
     @Test

@@ -77,7 +77,7 @@ final class SeedRuns {
             throw new UncheckedIOException(failure);
         }
         List<String> lines = again.trace();
-        return "%s%nrepeat it with: make simulate SEED=%d; its trace is in simulation/%s and ends:%n%s"
+        return "%s%nrepeat it with: make simulate SEED=%d; its trace is in testing/simulation/%s and ends:%n%s"
                 .formatted(
                         again.failure(),
                         seed,

@@ -354,6 +354,8 @@ public final class StoreGuard implements RemoteObjects.Gate {
         return after(
                 barrier(),
                 () -> {
+                    // The store was judged by metadata that may have been outdated.
+                    requireIdentity(old);
                     listed.add(IdentityObjects.label(next));
                     return after(
                             commit(old, next),
@@ -432,12 +434,16 @@ public final class StoreGuard implements RemoteObjects.Gate {
                     if (result instanceof CommandResult.Refused refused) {
                         throw refused.toException();
                     }
-                    if (!identity().equals(next)) {
-                        throw new MlogException(
-                                ErrorCode.REQUEST_TIMED_OUT,
-                                "another broker has changed the identity of the remote store; retry");
-                    }
+                    requireIdentity(next);
                 });
+    }
+
+    private void requireIdentity(StoreIdentity expected) {
+        if (!identity().equals(expected)) {
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "another broker has changed the identity of the remote store; retry");
+        }
     }
 
     private <T> CompletableFuture<T> after(CompletableFuture<Void> first, Step<T> next) {
