@@ -82,7 +82,8 @@ final class RestoredCluster implements MetadataLog {
                                 new MemoryBudget(MemoryBudget.forHeap(256L << 20)),
                                 Runnable::run,
                                 clock,
-                                new SplittableRandom(1)));
+                                // Equal nonces would give two clusters the same object names.
+                                new SplittableRandom(objects.cluster().hashCode())));
         RestoreService.Order order =
                 new RestoreService.Order(
                         "store/" + Cluster.ID, OptionalLong.empty(), takeOver, false, Set.of());
