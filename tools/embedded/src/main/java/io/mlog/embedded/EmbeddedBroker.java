@@ -12,6 +12,8 @@ import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +32,8 @@ import java.util.function.Consumer;
  */
 public final class EmbeddedBroker {
     private static final long LARGE_BATCH_BYTES = 1L << 20;
+    private static final long PORT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Map<String, String> settings;
     private final long mostBytes;
@@ -156,9 +162,32 @@ public final class EmbeddedBroker {
             running = Optional.empty();
             beforeClose.accept(broker);
         }
+        awaitFreePort();
         if (failed) {
             Throwable why = failure.join();
             throw new IllegalStateException("broker %d failed: %s".formatted(id, why), why);
+        }
+    }
+
+    /**
+     * A process that this JVM is starting holds a copy of the closed socket for a moment. The wait
+     * is bounded, because another program may have taken the port.
+     */
+    private void awaitFreePort() {
+        long began = System.nanoTime();
+        while (isPortInUse() && System.nanoTime() - began < PORT_WAIT_NANOS) {
+            LockSupport.parkNanos(PORT_PAUSE_NANOS);
+        }
+    }
+
+    /** The probe does not listen, so a copy of it in a new process cannot block the port. */
+    private boolean isPortInUse() {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress("127.0.0.1", port));
+            return false;
+        } catch (IOException e) {
+            return e instanceof BindException;
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.life.ClusterInMemory;
+import io.mlog.fixtures.ProcessStarts;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -14,6 +15,23 @@ import org.junit.jupiter.api.Test;
 /** What needs more than the API of {@code mlog-test} gives; that one's tests have the rest. */
 class EmbeddedBrokerTest {
     private static final long MOST_BYTES = TestSettings.RESERVE_BYTES + (4L << 20);
+
+    @Test
+    void aBrokerRestartsOnItsPortWhileTheJvmStartsProcesses() throws Exception {
+        EmbeddedBroker broker =
+                new EmbeddedBroker(new ClusterInMemory(), 1, 0, Map.of(), MOST_BYTES);
+        int port = broker.start();
+        try {
+            ProcessStarts.during(
+                    200,
+                    () -> {
+                        broker.stop();
+                        assertThat(broker.start()).isEqualTo(port);
+                    });
+        } finally {
+            broker.stop();
+        }
+    }
 
     @Test
     void aBrokerWithoutRoomSaysSo() {
