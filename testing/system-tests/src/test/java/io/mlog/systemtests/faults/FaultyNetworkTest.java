@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.ProcessStarts;
 import io.mlog.systemtests.faults.FaultyNetwork.Port;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.RawConnection;
@@ -59,6 +60,19 @@ class FaultyNetworkTest {
             assertThat(echo(connection, "two")).isEqualTo("two");
             connection.endSending();
             assertThat(connection.isClosedByPeer()).isTrue();
+        }
+    }
+
+    @Test
+    void aPortReopensAtOnceWhileTheJvmStartsProcesses() throws Exception {
+        ProcessStarts.during(
+                200,
+                () -> {
+                    network.shut(2);
+                    network.open(2);
+                });
+        try (RawConnection connection = connect(PATIENCE)) {
+            assertThat(echo(connection, "one")).isEqualTo("one");
         }
     }
 

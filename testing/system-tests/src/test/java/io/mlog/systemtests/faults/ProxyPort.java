@@ -1,5 +1,6 @@
 package io.mlog.systemtests.faults;
 
+import io.mlog.systemtests.harness.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -82,8 +83,9 @@ final class ProxyPort implements AutoCloseable {
             listening = null;
             present.socket.close();
             awaitEnd(present.acceptor);
+            reset(_ -> true);
+            Ports.awaitFree(known);
         }
-        reset(_ -> true);
     }
 
     /** The port is free again only when nobody accepts there any more. */

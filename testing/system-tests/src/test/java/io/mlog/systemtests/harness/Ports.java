@@ -1,10 +1,11 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,13 +43,30 @@ public final class Ports {
 
     private static boolean areFree(int first, int count) throws IOException {
         for (int port = first; port < first + count; port++) {
-            try (ServerSocket socket = new ServerSocket()) {
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            } catch (BindException taken) {
+            if (!isFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
                 return false;
             }
         }
         return true;
+    }
+
+    /**
+     * Waits until a closed port is free. A process that this JVM is starting holds a copy of every
+     * open socket for a moment.
+     */
+    public static void awaitFree(InetSocketAddress address) {
+        Await.eventually(address + " to be free", () -> isFree(address));
+    }
+
+    /** The probe does not listen, so a copy of it in a new process cannot block the port. */
+    private static boolean isFree(InetSocketAddress address) throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(address);
+            return true;
+        } catch (BindException taken) {
+            return false;
+        }
     }
 
     /**
