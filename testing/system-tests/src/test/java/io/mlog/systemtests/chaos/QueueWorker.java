@@ -1,5 +1,6 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.systemtests.harness.ClientTap;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.QueueHistory;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.systemtests.harness.ClientTap;
 import io.mlog.systemtests.history.QueueEvent.Acknowledgement;
 import io.mlog.systemtests.history.QueueEvent.AcknowledgementType;
 import io.mlog.systemtests.history.QueueEvent.Delivery;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Turns the ShareFetch and ShareAcknowledge requests of one worker into events of a {@link
  * QueueHistory}. The worker reads a single topic. Owned by the consumer's network thread.
  */
-final class ShareTraffic {
+final class ShareTraffic implements ClientTap.Observer {
     private static final List<AcknowledgementType> TYPES_BY_ID =
             List.of(AcknowledgementType.values());
 
@@ -49,7 +50,8 @@ final class ShareTraffic {
         this.clock = clock;
     }
 
-    void sending(ClientRequest request) {
+    @Override
+    public void sending(ClientRequest request) {
         if (request.requestBuilder() instanceof ShareFetchRequest.Builder fetch) {
             remember(request, true, batches(fetch.data()));
         } else if (request.requestBuilder() instanceof ShareAcknowledgeRequest.Builder builder) {
@@ -64,7 +66,8 @@ final class ShareTraffic {
     }
 
     /** Also called for a request that timed out or lost its connection. */
-    void received(ClientResponse response) {
+    @Override
+    public void received(ClientResponse response) {
         Pending pending = pendingByCorrelationId.remove(response.requestHeader().correlationId());
         if (pending == null) {
             return;
@@ -79,7 +82,8 @@ final class ShareTraffic {
     }
 
     /** The pending requests will get no response. */
-    void closed() {
+    @Override
+    public void closed() {
         pendingByCorrelationId.values().forEach(this::lost);
         pendingByCorrelationId.clear();
     }

@@ -88,7 +88,7 @@ final class GroupScene implements AutoCloseable {
         return processed;
     }
 
-    Member add() {
+    Member add() throws ReflectiveOperationException {
         named++;
         Member member =
                 new Member(

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.groups;
 
+import io.mlog.systemtests.harness.ClientTap;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,6 +30,7 @@ final class Member implements AutoCloseable {
 
     private final String name;
     private final KafkaConsumer<byte[], byte[]> consumer;
+    private final @Nullable ClientTap tap;
     private final Ownership ownership;
     private final Processed processed;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -50,7 +52,8 @@ final class Member implements AutoCloseable {
             String topic,
             Map<String, Object> settings,
             Ownership ownership,
-            Processed processed) {
+            Processed processed)
+            throws ReflectiveOperationException {
         this.name = name;
         this.ownership = ownership;
         this.processed = processed;
@@ -60,6 +63,11 @@ final class Member implements AutoCloseable {
         all.put("enable.auto.commit", false);
         all.put("auto.offset.reset", "earliest");
         this.consumer = KafkaClients.consumer(addresses, all);
+        // A KIP-848 consumer can send a leave request even if it closes with REMAIN_IN_GROUP.
+        this.tap =
+                "consumer".equals(all.get("group.protocol"))
+                        ? ClientTap.install(consumer, new ClientTap.Observer() {})
+                        : null;
         consumer.subscribe(List.of(topic), new Listener());
         this.thread = Thread.ofPlatform().name(name).start(this::run);
     }
@@ -126,6 +134,9 @@ final class Member implements AutoCloseable {
 
     private void close(boolean die) {
         if (die) {
+            if (tap != null) {
+                tap.silence();
+            }
             ownership.died(name);
         }
         GroupMembershipOperation what =

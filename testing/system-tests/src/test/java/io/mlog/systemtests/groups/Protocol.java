@@ -1,6 +1,5 @@
 package io.mlog.systemtests.groups;
 
-import io.mlog.scale.Scale;
 import java.time.Duration;
 import java.util.Map;
 
@@ -13,7 +12,7 @@ enum Protocol {
     Duration sessionTimeout() {
         return switch (this) {
             case CLASSIC -> Duration.ofSeconds(6);
-            case KIP_848 -> Duration.ofSeconds(Scale.of(10, 45));
+            case KIP_848 -> Duration.ofSeconds(10);
         };
     }
 

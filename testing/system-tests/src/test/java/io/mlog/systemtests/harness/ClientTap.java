@@ -1,5 +1,6 @@
-package io.mlog.systemtests.chaos;
+package io.mlog.systemtests.harness;
 
+import java.io.Closeable;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -11,18 +12,18 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.KafkaClient;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sits between a {@link KafkaShareConsumer} and its network client. It reports the consumer's
- * requests and responses, and can silence the consumer as if its process had been killed.
+ * Sits between a share consumer or a KIP-848 consumer and its network client. It reports the
+ * consumer's requests and responses, and can silence the consumer as if its process had been
+ * killed.
  *
  * <p>The consumer's API offers neither: it fetches in the background, and always leaves the group
  * when it is closed. A TCP proxy could not read the requests under TLS. The tap is therefore
  * installed by reflection, which fails at once if a new client version renames one of the fields.
  */
-final class ClientTap implements InvocationHandler {
+public final class ClientTap implements InvocationHandler {
     private static final List<String> PATH =
             List.of(
                     "delegate",
@@ -36,16 +37,25 @@ final class ClientTap implements InvocationHandler {
     private static final long SILENT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final KafkaClient client;
-    private final ShareTraffic traffic;
+    private final Observer traffic;
     private volatile boolean silent;
 
-    private ClientTap(KafkaClient client, ShareTraffic traffic) {
+    /** Is called on the consumer's network thread. */
+    public interface Observer {
+        default void sending(ClientRequest request) {}
+
+        default void received(ClientResponse response) {}
+
+        default void closed() {}
+    }
+
+    private ClientTap(KafkaClient client, Observer traffic) {
         this.client = client;
         this.traffic = traffic;
     }
 
     /** Call this before the consumer subscribes. */
-    static ClientTap install(KafkaShareConsumer<?, ?> consumer, ShareTraffic traffic)
+    public static ClientTap install(Closeable consumer, Observer traffic)
             throws ReflectiveOperationException {
         Object owner = consumer;
         for (String name : PATH) {
@@ -65,7 +75,7 @@ final class ClientTap implements InvocationHandler {
     }
 
     /** Nothing is sent or received from now on. The sockets stay open until the consumer closes. */
-    void silence() {
+    public void silence() {
         silent = true;
     }
 
