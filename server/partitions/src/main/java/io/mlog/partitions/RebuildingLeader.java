@@ -154,7 +154,8 @@ final class RebuildingLeader implements Role {
                 remote.end());
     }
 
-    private void download(RemoteLog remote) throws IOException {
+    /** The local log may have the last intact copy of a record, so the backup is checked first. */
+    private void requireIntact(RemoteLog remote) throws IOException {
         PartitionLog log = replica.log();
         long stored =
                 replica.tiered()
@@ -164,6 +165,14 @@ final class RebuildingLeader implements Role {
             throw new IOException(
                     "the object with offset " + stored + " is missing from the remote store");
         }
+        if (log.logEndOffset() > log.logStartOffset()) {
+            replica.tiered().tier().download(replica.tiered().id(), remote, _ -> requirePresent());
+        }
+    }
+
+    private void download(RemoteLog remote) throws IOException {
+        PartitionLog log = replica.log();
+        requireIntact(remote);
         boolean[] begun = {false};
         replica.tiered()
                 .tier()
@@ -183,6 +192,8 @@ final class RebuildingLeader implements Role {
         change(() -> {
             log.advanceLogStart(remote.start());
             log.flush();
+            // The remote store has only committed records.
+            replica.locked(() -> replica.highWatermark().raise(log.logEndOffset()));
         });
     }
 
@@ -192,9 +203,7 @@ final class RebuildingLeader implements Role {
      */
     private void change(Runnable step) {
         replica.locked(() -> {
-            if (!isPresent()) {
-                throw new Replaced();
-            }
+            requirePresent();
             cutting = true;
         });
         try {
@@ -236,6 +245,12 @@ final class RebuildingLeader implements Role {
                                 begin();
                             }
                         });
+    }
+
+    private void requirePresent() {
+        if (!isPresent()) {
+            throw new Replaced();
+        }
     }
 
     private boolean isPresent() {

@@ -10,6 +10,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,9 @@ final class FakeRemoteTier implements RemoteTier {
 
     /** The store has lost the objects from this offset on. */
     long missingFrom = Long.MAX_VALUE;
+
+    /** A download fails at this offset, although its object exists. */
+    long corruptAt = -1;
 
     /** The metadata changes that leaders have requested. */
     final List<RemoteChange> changes = new ArrayList<>();
@@ -105,8 +109,14 @@ final class FakeRemoteTier implements RemoteTier {
     }
 
     @Override
-    public void download(TopicIdPartition partition, RemoteLog log, Consumer<ByteBuffer> sink) {
-        batches.forEach(batch -> sink.accept(batch.duplicate()));
+    public void download(TopicIdPartition partition, RemoteLog log, Consumer<ByteBuffer> sink)
+            throws IOException {
+        for (ByteBuffer batch : batches) {
+            if (BatchHeader.baseOffset(batch, batch.position()) == corruptAt) {
+                throw new IOException("the object is corrupt");
+            }
+            sink.accept(batch.duplicate());
+        }
     }
 
     @Override

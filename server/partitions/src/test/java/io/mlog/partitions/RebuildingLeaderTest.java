@@ -55,6 +55,30 @@ class RebuildingLeaderTest {
     }
 
     @Test
+    void aCompactedLogStaysWhileItsBackupIsCorrupt() {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        tier.corruptAt = 5;
+        try (Node node = elected(new Before(true, 4, 2), tier)) {
+            tier.work();
+
+            assertThat(node.log()).containsExactly("0=old", "1=old", "2=old", "3=old");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("logs")
+    void allRemoteRecordsAreCommittedAfterTheRebuild(Before before) {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        try (Node node = elected(before, tier)) {
+            tier.work();
+            node.image(1, 4, 4, 2, 1);
+
+            assertThat(node.partition.leadsNow()).isTrue();
+            assertThat(node.hw()).as("below min.insync.replicas").isEqualTo(REMOTE_END);
+        }
+    }
+
+    @Test
     void recordsThatTheStoreLacksAreSavedBeforeTheRebuild() {
         FakeRemoteTier tier = new FakeRemoteTier();
         tier.missingFrom = 3;
