@@ -212,6 +212,7 @@ public final class Simulation {
         cluster.until("repeated batches are acknowledged", SETTLE_MS, this::isHealed);
         rest.checkRecords();
         rest.checkNoOrphans();
+        cluster.until("late requests are replicated", SETTLE_MS, this::isHealed);
         cluster.invariants().checkAtRest();
         if (!settings.balances() && random.nextInt(3) == 0) {
             rest.checkTopicDeletion();

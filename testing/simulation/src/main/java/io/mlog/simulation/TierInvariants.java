@@ -200,7 +200,7 @@ final class TierInvariants implements SimulatedStore.Observer {
         if (replica.leading().isPresent()) {
             checkLeader(who, replica, deletable);
             if (before == null || before.leaderEpoch != now.leaderEpoch) {
-                checkProducers(who, broker.running(), index, now.end);
+                checkProducers(who, broker.running(), index, now);
             }
         }
     }
@@ -224,16 +224,18 @@ final class TierInvariants implements SimulatedStore.Observer {
     }
 
     /** A leader that does not know a producer would append a repeated batch again. */
-    private void checkProducers(String who, BrokerLife life, int index, long logEnd) {
+    private void checkProducers(String who, BrokerLife life, int index, Seen leader) {
         Set<Long> known =
                 life.records().producers(machines.settings().partition(index), 1000).stream()
                         .map(SavedProducer::producerId)
                         .collect(Collectors.toSet());
         CommittedRecords committed = records.get(index);
-        int end = committed.countBelow(logEnd);
+        int end = committed.countBelow(leader.end);
         for (int at = committed.countBelow(committed.deletableBelow()); at < end; at++) {
             CommittedRecords.Batch batch = committed.batch(at);
-            if (batch.baseOffset() >= committed.deletableBelow()
+            // A replaced leader has uncommitted records at the offsets of a later epoch.
+            if (batch.leaderEpoch() <= leader.leaderEpoch
+                    && batch.baseOffset() >= committed.deletableBelow()
                     && batch.baseSequence() >= 0
                     && !known.contains(batch.producerId())) {
                 throw new Violation(
