@@ -11,9 +11,14 @@ import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,10 +54,28 @@ final class UnusableFencesTest {
             Await.until(LIMIT, "the later marker", () -> committed(site, "later") == 1);
             assertThat(committed(site, "size")).isZero();
 
-            kafka.kill9(1);
-            kafka.start();
-            Await.until(LIMIT, "the marker after the restart", () -> committed(site, "size") == 1);
+            if (release == KafkaRelease.OLDEST) {
+                kafka.kill9(1);
+                kafka.start();
+                Await.until(
+                        LIMIT, "the marker after the restart", () -> committed(site, "size") == 1);
+            } else {
+                // After a restart, Kafka 4.4 can complete this transaction and still hide its
+                // record.
+                assertHangsInCommit(site, new TopicPartition("size", 0));
+            }
         }
+    }
+
+    private static void assertHangsInCommit(Site site, TopicPartition partition) throws Exception {
+        List<String> ids =
+                site.admin().listTransactions().all().get().stream()
+                        .map(TransactionListing::transactionalId)
+                        .toList();
+        assertThat(site.admin().describeTransactions(ids).all().get().values())
+                .filteredOn(each -> each.topicPartitions().contains(partition))
+                .extracting(TransactionDescription::state)
+                .containsExactly(TransactionState.PREPARE_COMMIT);
     }
 
     /** Sets the config of a new topic during a transaction. */
