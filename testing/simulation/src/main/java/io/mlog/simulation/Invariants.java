@@ -132,6 +132,7 @@ final class Invariants {
                 }
                 each.checkStable();
             }
+            watches.get(index).forEach(ReplicaWatch::findPartlyCommittedGap);
             records.checkAcknowledged();
             if (index < decided.size()) {
                 checkCommitted(index, records.end());
@@ -161,7 +162,7 @@ final class Invariants {
         for (int member : now.lastSet()) {
             long safe = machines.broker(member).safeOffset(index);
             boolean lossy = machines.broker(member).isLossy(index, end);
-            if (safe < end && !lossy) {
+            if (safe < watches.get(index).get(member - 1).requiredEnd() && !lossy) {
                 throw new Violation(
                         "%s: everything below %d is committed, but broker %d of the last in-sync set %s has %d on disk: %s"
                                 .formatted(

@@ -1,7 +1,10 @@
 package io.mlog.simulation;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.partitions.LeaderStatus;
 import io.mlog.partitions.Partition;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.GapBatch;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.log.PartitionLog;
 import java.io.IOException;
@@ -23,6 +26,9 @@ final class ReplicaWatch {
     private int verified;
     private boolean damaged;
     private boolean empty;
+
+    /** The committed part of a copied gap batch whose end is not committed. */
+    private @Nullable OffsetGap partlyCommittedGap;
 
     ReplicaWatch(SimulatedBroker broker, int index, CommittedRecords records, Counts counts) {
         this.broker = broker;
@@ -63,6 +69,9 @@ final class ReplicaWatch {
             // and has no space for it yet. It held no record, so it lost none.
             opened(present, who);
         }
+        if (present.log().logEndOffset() == requiredEnd()) {
+            highWatermark = Math.min(highWatermark, requiredEnd());
+        }
         cutOrGrown(present.log().logEndOffset());
         long now = present.highWatermark();
         if (now == highWatermark) {
@@ -78,6 +87,32 @@ final class ReplicaWatch {
         highWatermark = now;
         leading.ifPresent(this::checkEnough);
         return leading.orElse(null);
+    }
+
+    /** Call after {@link #look} on all replicas, when the committed end is known. */
+    void findPartlyCommittedGap() {
+        BrokerLife life = broker.life();
+        Partition present = life == null ? null : life.partition(index);
+        long end = records.end();
+        if (copied == null
+                || present == null
+                || damaged
+                || end >= logEnd
+                || end < present.log().logStartOffset()) {
+            return;
+        }
+        ByteBuffer batch = bytes(present.log().read(end, 1, logEnd, true));
+        long base = BatchHeader.baseOffset(batch, 0);
+        partlyCommittedGap = GapBatch.is(batch, 0) && base < end ? new OffsetGap(base, end) : null;
+    }
+
+    /**
+     * The offset below which this replica may not truncate. A truncation removes whole batches, so
+     * it can remove the committed part of a gap, which has no records (R15).
+     */
+    long requiredEnd() {
+        OffsetGap gap = partlyCommittedGap;
+        return gap != null && gap.to() == records.end() ? gap.from() : records.end();
     }
 
     /**
