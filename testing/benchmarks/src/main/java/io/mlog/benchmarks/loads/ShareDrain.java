@@ -32,6 +32,9 @@ final class ShareDrain {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(60);
 
+    /** Well below the lock duration of 30 s, and too long to drain the topic before the start. */
+    private static final Duration WAITING_POLL_INTERVAL = Duration.ofSeconds(8);
+
     private final Cluster broker;
     private final String topic;
     private final long records;
@@ -107,7 +110,10 @@ final class ShareDrain {
                 first = process(consumer);
             }
             joined.countDown();
-            start.await();
+            // Records that the client has prefetched can block another worker's partition.
+            while (!start.await(WAITING_POLL_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
+                process(consumer);
+            }
             while (!end.isDone()) {
                 process(consumer);
             }
