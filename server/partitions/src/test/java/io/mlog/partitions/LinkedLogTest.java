@@ -127,6 +127,22 @@ final class LinkedLogTest extends LinkedReplicas {
     }
 
     @Test
+    void aFollowerCatchesUpAcrossAGapWhoseEpochTheSourceHadForgotten() {
+        produce(source, "a");
+        linked.append(position(leader), batches(source, 0));
+        // The source deletes two records before the next leader begins its own copy.
+        produce(source, "b", "c");
+        elect(second, FOLLOWING);
+        second.partition.linked().appendGap(position(second), 2, 0);
+        second.partition.linked().append(position(second), batches(source, 2));
+
+        replicate(second);
+
+        assertThat(leader.log()).endsWith("2=c");
+        assertThat(second.hw()).isEqualTo(3);
+    }
+
+    @Test
     void retentionDeletesNothingUntilThePromotion() {
         leader.partition.update(
                 new PartitionSettings(TestSettings.of(Map.of("retention.ms", "1000"))),

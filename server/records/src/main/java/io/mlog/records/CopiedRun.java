@@ -16,7 +16,8 @@ public record CopiedRun(int end, String problem) {
     /**
      * Checks the batches from position to limit; changes neither. A leader that has compacted its
      * log may send a {@link GapBatch} that begins below the end of this log: its base offset is
-     * then changed to that end, in place.
+     * then changed to that end, in place. Likewise, a gap's epoch is raised to that of this log: a
+     * link gives a gap too low an epoch if its source has deleted those offsets.
      *
      * @param endOffset end of the follower's log
      * @param latestEpoch leader epoch of its last record, -1 when it has none
@@ -41,6 +42,10 @@ public record CopiedRun(int end, String problem) {
             }
             int own = BatchHeader.leaderEpoch(batches, at);
             long base = BatchHeader.baseOffset(batches, at);
+            if (own >= 0 && own < latestEpoch && GapBatch.is(batches, at)) {
+                own = latestEpoch;
+                BatchHeader.assign(batches, at, base, own);
+            }
             int lastDelta = BatchHeader.lastOffsetDelta(batches, at);
             if (base != offset || own < epoch || own > askedEpoch || lastDelta < 0) {
                 return new CopiedRun(

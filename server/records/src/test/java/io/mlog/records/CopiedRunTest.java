@@ -127,6 +127,19 @@ class CopiedRunTest {
     }
 
     @Test
+    void leadingGapsWithAnEarlierEpochGetTheEpochOfTheLog() {
+        ByteBuffer batches = ByteBuffer.allocate(2 * BatchHeader.SIZE + three().limit());
+        GapBatch.put(batches, 0, 0, 8, 0);
+        GapBatch.put(batches, BatchHeader.SIZE, 8, 2, 0);
+        batches.position(2 * BatchHeader.SIZE).put(three()).flip();
+
+        assertThat(CopiedRun.check(batches, 7, 3, 5)).isEqualTo(new CopiedRun(batches.limit(), ""));
+        assertThat(BatchHeader.leaderEpoch(batches, 0)).isEqualTo(3);
+        assertThat(BatchHeader.leaderEpoch(batches, BatchHeader.SIZE)).isEqualTo(3);
+        assertThat(BatchCheck.whole(batches, BatchHeader.SIZE).isWhole()).isTrue();
+    }
+
+    @Test
     void aBatchWithRecordsThatBeginsEarlierIsRefused() {
         assertThat(CopiedRun.check(three(), 11, 3, 5).isRefused()).isTrue();
     }
