@@ -159,6 +159,38 @@ class ClusterFaultsTest {
         }
     }
 
+    /** The heartbeats that wait in its socket make the resumed broker seem to be in contact. */
+    @Test
+    void aRegistryLeaderThatWasPausedDeniesNothingThatItsSuccessorHasStored() throws Exception {
+        try (RegistryClient registry = new RegistryClient()) {
+            configure(registry, 1, "running");
+            cluster.view().awaitAllInSync(LIMIT, 1, "_schemas");
+            int old = leader(1, "_schemas");
+            int other = cluster.othersThan(old).getFirst();
+            configure(registry, other, "running");
+
+            cluster.pause(old);
+            Await.until(LIMIT, "another leader", () -> leader(other, "_schemas") != old);
+            cluster.network().isolate(old);
+            configure(registry, other, "paused");
+            cluster.resume(old);
+
+            // The broker may have received the new metadata before its isolation.
+            var isolated = registry.call(cluster.node(old), "GET", "/config/paused", "");
+            assertThat(isolated.statusCode()).as(isolated.body()).isIn(200, 503);
+            cluster.network().heal();
+            Await.until(
+                    LIMIT,
+                    "the successor's config on node-" + old,
+                    () ->
+                            registry.call(cluster.node(old), "GET", "/config/paused", "")
+                                            .statusCode()
+                                    == 200);
+            cluster.view().awaitAllInSync(LIMIT, other, "_schemas");
+            cluster.processes().awaitAllVote();
+        }
+    }
+
     private static void configure(RegistryClient registry, int node, String subject) {
         String config = "{\"compatibility\":\"NONE\"}";
         Await.until(

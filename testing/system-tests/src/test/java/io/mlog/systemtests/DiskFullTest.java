@@ -12,6 +12,7 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.SmallDisk;
 import io.mlog.systemtests.harness.TranslatedLocale;
+import io.mlog.systemtests.schemas.RegistryClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -123,6 +124,9 @@ class DiskFullTest {
         SmallDisk disk = startOnTmpfs(TranslatedLocale.compileOrSkip("de_DE", folder).variables());
         long pid = broker.process().pid();
         Path text = writeText("small");
+        try (RegistryClient registry = new RegistryClient()) {
+            RegistryClient.ok(registry.register(broker, "small-key", "AVRO", "'long'"));
+        }
         Path others = disk.root().resolve("others");
         fill(others);
 
@@ -144,6 +148,7 @@ class DiskFullTest {
         readsGoOn(text);
         assertThat(call("{\"id\":1,\"type\":\"ListTopics\"}")).contains("small");
         assertThat(broker.http("/health").statusCode()).isEqualTo(200);
+        assertThat(broker.http("/subjects").body()).isEqualTo("[\"small-key\"]");
 
         Files.delete(others);
         Await.until(LIMIT, "changes to work again", () -> !isRefused(change(0)));

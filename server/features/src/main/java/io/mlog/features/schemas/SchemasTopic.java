@@ -1,7 +1,6 @@
 package io.mlog.features.schemas;
 
 import io.mlog.config.SchemaSettings;
-import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
@@ -15,6 +14,7 @@ import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.metadata.quorum.QuorumView;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.InternalTopicCreation;
@@ -65,6 +65,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,27 +127,70 @@ final class SchemasTopic implements RegistryLog {
 
     @Override
     public CompletableFuture<Page> read(long offset) {
-        CompletableFuture<MetadataImage> image =
-                topics.metadata().topic(topic()).isPresent()
-                        ? CompletableFuture.completedFuture(topics.metadata())
-                        : topics.caughtUp();
-        return image.thenCompose(known -> {
-            requireMetadata();
-            if (leads() && broker.quorum().silentMs() >= WatchTimes.DEFAULTS.pingMs()) {
-                throw lostContact(); // A successor may already have stored newer schemas.
-            }
-            TopicImage topic = known.topic(topic()).orElse(null);
-            if (topic == null) {
-                return CompletableFuture.completedFuture(Page.NO_TOPIC);
-            }
-            CompletableFuture<FetchBatch.Response> fetched =
-                    leads()
-                            ? fetchLocally(offset, PAGE_BYTES)
-                                    .thenApplyAsync(
-                                            some -> records(some, offset, PAGE_RECORDS), thread)
-                            : fetchRemotely(offset, PAGE_RECORDS, PAGE_BYTES);
-            return fetched.thenApply(some -> page(some, offset, topic.id()));
-        });
+        return currentMetadata()
+                .thenComposeAsync(
+                        image ->
+                                image.topic(topic())
+                                        .map(topic ->
+                                                readPage(() -> fetch(offset), offset, topic.id()))
+                                        .orElseGet(() ->
+                                                CompletableFuture.completedFuture(Page.NO_TOPIC)),
+                        thread);
+    }
+
+    /**
+     * Completes with metadata that is at least as new as the call, so that the leader in it has
+     * every schema that was stored before. Recent contact with the controller does not prove that:
+     * a broker that resumes after a pause first receives old heartbeats.
+     */
+    private CompletableFuture<MetadataImage> currentMetadata() {
+        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
+            return CompletableFuture.failedFuture(lostContact());
+        }
+        return broker.log()
+                .barrier()
+                .orTimeout(READ_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .handle((_, failure) -> {
+                    if (failure == null) {
+                        return topics.metadata();
+                    }
+                    if (!(MlogException.causeOf(failure) instanceof MlogException refusal)) {
+                        throw lostContact();
+                    }
+                    // The metadata cannot change while the only voter cannot write its log.
+                    if ((refusal.code() == ErrorCode.DISK_FULL
+                                    || refusal.code() == ErrorCode.STORAGE_ERROR)
+                            && isOnlyVoter()) {
+                        return topics.metadata();
+                    }
+                    throw refusal;
+                });
+    }
+
+    private boolean isOnlyVoter() {
+        QuorumView view = broker.quorum().view();
+        return view.voters().size() == 1 && view.isVoter(broker.quorum().self());
+    }
+
+    private CompletableFuture<FetchBatch.Response> fetch(long offset) {
+        return leads()
+                ? fetchLocally(offset, PAGE_BYTES)
+                        .thenApplyAsync(some -> records(some, offset, PAGE_RECORDS), thread)
+                : fetchRemotely(offset, PAGE_RECORDS, PAGE_BYTES);
+    }
+
+    /**
+     * A fetch that does not advance below the high watermark is repeated once. The leader reads its
+     * high watermark after the records, so a new leader may have learned it in between.
+     */
+    static CompletableFuture<Page> readPage(
+            Supplier<CompletableFuture<FetchBatch.Response>> fetch, long offset, TopicId topicId) {
+        return fetch.get()
+                .thenCompose(first ->
+                        first.nextOffset() == offset && first.highWatermark() > offset
+                                ? fetch.get()
+                                : CompletableFuture.completedFuture(first))
+                .thenApply(fetched -> page(fetched, offset, topicId));
     }
 
     @Override
@@ -286,9 +331,7 @@ final class SchemasTopic implements RegistryLog {
         }
     }
 
-    /**
-     * An isolated broker may have been replaced as the leader, or may miss the topic's creation.
-     */
+    /** An isolated broker may have been replaced as the leader. */
     private void requireMetadata() {
         if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
             throw lostContact();
