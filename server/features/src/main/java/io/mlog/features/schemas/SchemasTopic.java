@@ -14,7 +14,6 @@ import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
-import io.mlog.core.metadata.quorum.QuorumView;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.InternalTopicCreation;
@@ -32,31 +31,16 @@ import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.DescribeGroup;
-import io.mlog.protocol.FetchBatch;
-import io.mlog.protocol.FetchedRecord;
-import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.NewRecord;
-import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.records.RecordsCheck;
-import io.mlog.records.RecordsSlice;
-import io.mlog.records.Room;
 import io.mlog.schemas.log.RegistryLog;
 import io.mlog.schemas.state.IdMarks;
-import io.mlog.schemas.state.LogRecords;
-import io.mlog.services.CommittedReader;
 import io.mlog.services.GroupService;
-import io.mlog.services.Isolation;
 import io.mlog.services.NewTopic;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
 import io.mlog.services.RegistryAccess;
 import io.mlog.services.RegistryApi;
 import io.mlog.services.TopicService;
-import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +49,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,24 +56,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class SchemasTopic implements RegistryLog {
 
-    private static final int PAGE_BYTES = 512 << 10;
-    private static final int PAGE_RECORDS = 2000;
-    private static final long MEMORY_WAIT_MS = 1000;
-    private static final int READ_TIMEOUT_MS = 2000;
     private static final int COMMIT_TIMEOUT_MS = 5000;
 
     private static final int MAX_BATCH_BYTES =
             Integer.parseInt(InternalTopic.SCHEMAS.configs().get(TopicConfigs.MAX_MESSAGE_BYTES));
-    private static final int MAX_RESPONSE_BYTES = 16 << 20;
-    private static final Lane READS = Lane.json("registry-reads", MAX_RESPONSE_BYTES).withRetries();
-    private static final Lane CHANGES = Lane.json("registry-changes", MAX_RESPONSE_BYTES);
+    private static final Lane CHANGES =
+            Lane.json("registry-changes", SchemasReader.MAX_RESPONSE_BYTES);
 
     private final FeatureContext broker;
     private final TopicService topics;
     private final GroupService groups;
     private final TopicPartition partition;
     private final Route leader;
-    private final Executor thread;
+    private final SchemasReader reader;
     private final InternalTopicCreation creation;
 
     /**
@@ -104,7 +81,7 @@ final class SchemasTopic implements RegistryLog {
         partition =
                 new TopicPartition(broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC), 0);
         leader = Route.toLeader(topics::metadata, partition);
-        this.thread = thread;
+        reader = new SchemasReader(broker, topics, partition, leader, thread);
 
         creation =
                 new InternalTopicCreation(
@@ -127,255 +104,27 @@ final class SchemasTopic implements RegistryLog {
 
     @Override
     public CompletableFuture<Page> read(long offset) {
-        return currentMetadata()
-                .thenComposeAsync(
-                        image ->
-                                image.topic(topic())
-                                        .map(topic ->
-                                                readPage(() -> fetch(offset), offset, topic.id()))
-                                        .orElseGet(() ->
-                                                CompletableFuture.completedFuture(Page.NO_TOPIC)),
-                        thread);
-    }
-
-    /**
-     * Completes with metadata that is at least as new as the call, so that the leader in it has
-     * every schema that was stored before. Recent contact with the controller does not prove that:
-     * a broker that resumes after a pause first receives old heartbeats.
-     */
-    private CompletableFuture<MetadataImage> currentMetadata() {
-        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
-            return CompletableFuture.failedFuture(lostContact());
-        }
-        return broker.log()
-                .barrier()
-                .orTimeout(READ_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .handle((_, failure) -> {
-                    if (failure == null) {
-                        return topics.metadata();
-                    }
-                    if (!(MlogException.causeOf(failure) instanceof MlogException refusal)) {
-                        throw lostContact();
-                    }
-                    // The metadata cannot change while the only voter cannot write its log.
-                    if ((refusal.code() == ErrorCode.DISK_FULL
-                                    || refusal.code() == ErrorCode.STORAGE_ERROR)
-                            && isOnlyVoter()) {
-                        return topics.metadata();
-                    }
-                    throw refusal;
-                });
-    }
-
-    private boolean isOnlyVoter() {
-        QuorumView view = broker.quorum().view();
-        return view.voters().size() == 1 && view.isVoter(broker.quorum().self());
-    }
-
-    private CompletableFuture<FetchBatch.Response> fetch(long offset) {
-        return leads()
-                ? fetchLocally(offset, PAGE_BYTES)
-                        .thenApplyAsync(some -> records(some, offset, PAGE_RECORDS), thread)
-                : fetchRemotely(offset, PAGE_RECORDS, PAGE_BYTES);
-    }
-
-    /**
-     * A fetch that does not advance below the high watermark is repeated once. The leader reads its
-     * high watermark after the records, so a new leader may have learned it in between.
-     */
-    static CompletableFuture<Page> readPage(
-            Supplier<CompletableFuture<FetchBatch.Response>> fetch, long offset, TopicId topicId) {
-        return fetch.get()
-                .thenCompose(first ->
-                        first.nextOffset() == offset && first.highWatermark() > offset
-                                ? fetch.get()
-                                : CompletableFuture.completedFuture(first))
-                .thenApply(fetched -> page(fetched, offset, topicId));
+        return reader.read(offset);
     }
 
     @Override
     public Optional<Bytes> valueInReplica(long offset) {
-        Partition hosted = broker.hosted().find(partition);
-        if (hosted == null || offset >= hosted.log().logEndOffset()) {
-            return Optional.empty();
-        }
-        try {
-            // A fetch would be rejected while this replica is not in the ISR.
-            RecordsSlice batch = hosted.log().read(offset, 1, hosted.log().logEndOffset(), true);
-            return valueAt(
-                    offset,
-                    records(PartitionFetched.found(partition, -1, -1, -1, batch), offset, 1));
-        } catch (MlogException unreadable) {
-            return Optional.empty();
-        }
+        return reader.valueInReplica(offset);
     }
 
     @Override
     public Optional<Bytes> valueAtLeader(long offset) {
-        try {
-            FetchBatch.Response fetched =
-                    leads()
-                            ? records(
-                                    reader().fetch(
-                                                    partition,
-                                                    TopicId.ZERO,
-                                                    offset,
-                                                    Isolation.READ_COMMITTED,
-                                                    1),
-                                    offset,
-                                    1)
-                            : CommittedReader.await(fetchRemotely(offset, 1, 1), READ_TIMEOUT_MS);
-            if (fetched.nextOffset() <= offset) {
-                throw new MlogException(
-                        ErrorCode.OFFSET_NOT_AVAILABLE,
-                        "the leader does not serve offset " + offset + " yet");
-            }
-            return valueAt(offset, fetched);
-        } catch (MlogException failure) {
-            if (failure.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-                return Optional.empty();
-            }
-            throw failure;
-        }
-    }
-
-    private static Optional<Bytes> valueAt(long offset, FetchBatch.Response fetched) {
-        return fetched.entries().stream()
-                .filter(each -> each.offset() == offset)
-                .findFirst()
-                .map(FetchedRecord::value);
-    }
-
-    private CompletableFuture<FetchBatch.Response> fetchRemotely(
-            long offset, int maxRecords, int maxBytes) {
-        return broker.client()
-                .call(
-                        READS,
-                        leader,
-                        new FetchBatch.Request(topic(), 0, offset, maxRecords, maxBytes, 0, false),
-                        READ_TIMEOUT_MS);
-    }
-
-    private CompletableFuture<PartitionFetched> fetchLocally(long offset, int maxBytes) {
-        return reader().fetchAsync(
-                        partition, TopicId.ZERO, offset, Isolation.READ_COMMITTED, maxBytes);
-    }
-
-    private CommittedReader reader() {
-        return new CommittedReader(
-                broker.records(),
-                new WorkMemory(broker.memory(), MEMORY_WAIT_MS),
-                RecordsCheck.MAX_DECOMPRESSED_BYTES,
-                () -> READ_TIMEOUT_MS);
-    }
-
-    private FetchBatch.Response records(PartitionFetched fetched, long offset, int maxRecords) {
-        PageBuilder page = new PageBuilder(offset, maxRecords);
-        reader().visit(fetched, page);
-        return new FetchBatch.Response(
-                page.records, page.nextOffset, fetched.highWatermark(), fetched.logStartOffset());
-    }
-
-    /** Copies keys and values until a page is full. */
-    private static final class PageBuilder implements CommittedReader.Visitor {
-        private final List<FetchedRecord> records = new ArrayList<>();
-        private final int maxRecords;
-        private long nextOffset;
-        private long bytes;
-
-        PageBuilder(long offset, int maxRecords) {
-            this.maxRecords = maxRecords;
-            nextOffset = offset;
-        }
-
-        @Override
-        public boolean visit(CommittedReader.Batch batch) {
-            while (records.size() < maxRecords && bytes < PAGE_BYTES) {
-                LogRecord record = batch.nextFrom(nextOffset);
-                if (record == null) {
-                    nextOffset = Math.max(nextOffset, batch.endOffset());
-                    return true;
-                }
-                records.add(
-                        new FetchedRecord(
-                                record.offset(),
-                                record.timestampMs(),
-                                copy(record.key(), batch.memory()),
-                                copy(record.value(), batch.memory()),
-                                List.of()));
-                nextOffset = record.offset() + 1;
-            }
-            return false;
-        }
-
-        /** The records before a failure are returned. The next page then fails at its start. */
-        @Override
-        public boolean failed(long endOffset, MlogException failure) {
-            if (records.isEmpty()) {
-                throw failure;
-            }
-            return false;
-        }
-
-        private @Nullable Bytes copy(@Nullable ByteBuffer view, Room memory) {
-            if (view == null) {
-                return null;
-            }
-            // One byte beyond the limit is enough for the registry to skip the record.
-            int length = Math.min(view.remaining(), LogRecords.MAX_RECORD_BYTES + 1);
-            memory.take(length);
-            byte[] copy = new byte[length];
-            view.get(view.position(), copy);
-            bytes += copy.length;
-            return Bytes.of(copy);
-        }
-    }
-
-    /** An isolated broker may have been replaced as the leader. */
-    private void requireMetadata() {
-        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
-            throw lostContact();
-        }
-    }
-
-    private static MlogException lostContact() {
-        return new MlogException(
-                ErrorCode.NOT_LEADER, "this broker has lost contact with the controller");
-    }
-
-    /** A page that does not advance has reached an open transaction. */
-    private static Page page(FetchBatch.Response fetched, long offset, TopicId topicId) {
-        if (fetched.highWatermark() < offset) {
-            throw new MlogException(
-                    ErrorCode.OFFSET_NOT_AVAILABLE,
-                    "the new leader does not know its high watermark yet");
-        }
-        return new Page(
-                fetched.topicId().orElse(topicId),
-                fetched.entries(),
-                fetched.nextOffset(),
-                fetched.nextOffset() >= fetched.highWatermark() || fetched.nextOffset() == offset);
+        return reader.valueAtLeader(offset);
     }
 
     @Override
     public CompletableFuture<Long> startOffset() {
-        return CompletableFuture.completedFuture(partition)
-                .thenCompose(_ ->
-                        leads()
-                                ? broker.records()
-                                        .findOffset(partition, new OffsetWanted.Earliest())
-                                        .thenApply(OffsetFound::offset)
-                                : broker.client()
-                                        .call(
-                                                READS,
-                                                leader,
-                                                new ListOffsets.Request(
-                                                        topic(),
-                                                        0,
-                                                        new ListOffsets.At.Earliest(),
-                                                        false),
-                                                READ_TIMEOUT_MS)
-                                        .thenApply(found -> found.offset().orElse(0)));
+        return reader.startOffset();
+    }
+
+    @Override
+    public boolean leads() {
+        return reader.leads();
     }
 
     @Override
@@ -505,15 +254,6 @@ final class SchemasTopic implements RegistryLog {
                 .isPresent();
     }
 
-    @Override
-    public boolean leads() {
-        return leaderId() == broker.self().brokerId();
-    }
-
-    private int leaderId() {
-        return topics.metadata().partition(partition).map(PartitionImage::leader).orElse(-1);
-    }
-
     private HostPort addressOf(int brokerId) {
         BrokerImage other = topics.metadata().brokers().get(brokerId);
         if (other == null) {
@@ -558,10 +298,10 @@ final class SchemasTopic implements RegistryLog {
         }
         return broker.client()
                 .call(
-                        READS,
+                        SchemasReader.READS,
                         () -> addressOf(coordinator),
                         new DescribeGroup.Request(RegistryAccess.GROUP),
-                        READ_TIMEOUT_MS)
+                        SchemasReader.READ_TIMEOUT_MS)
                 .thenApply(group -> areRegistries(group.protocolType(), group.members()))
                 .exceptionallyCompose(failure ->
                         MlogException.causeOf(failure) instanceof MlogException refusal
@@ -590,6 +330,13 @@ final class SchemasTopic implements RegistryLog {
             }
         }
         return hosted.writer().appendAt(endOffset, batch.build(), COMMIT_TIMEOUT_MS);
+    }
+
+    /** An isolated broker may have been replaced as the leader. */
+    private void requireMetadata() {
+        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
+            throw SchemasReader.lostContact();
+        }
     }
 
     static @Nullable ByteBuffer view(@Nullable Bytes bytes) {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** When a read from offset 10 has reached the end of the registry's topic. */
-class SchemasTopicTest {
+class SchemasReaderTest {
     private static final long OFFSET = 10;
 
     @Test
@@ -42,7 +42,7 @@ class SchemasTopicTest {
 
     private static Page read(FetchBatch.Response... responses) {
         Queue<FetchBatch.Response> remaining = new ArrayDeque<>(List.of(responses));
-        return SchemasTopic.readPage(
+        return SchemasReader.readPage(
                         () -> CompletableFuture.completedFuture(remaining.remove()),
                         OFFSET,
                         TopicId.ZERO)
