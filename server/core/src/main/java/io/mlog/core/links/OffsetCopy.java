@@ -12,7 +12,8 @@ import java.util.Optional;
  * <p>The link copies until the group has <em>moved</em>, which means that it has joined or
  * committed in this cluster. A stored offset does not show who committed it, so a round compares
  * both clusters with the previous round. If a group commits on the source again before the cutover,
- * its local use was a trial, and the link copies again.
+ * its local use was a trial, and the link copies again. It also copies again when a rollback makes
+ * a promoted topic follow.
  *
  * @param moved the state after this round, which must be recorded before anything is committed
  */
@@ -38,8 +39,14 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
      * A partition's offsets after a round.
      *
      * @param attempted differs from {@code local} after a commit whose outcome is unknown
+     * @param promoted whether the topic has been promoted since its offsets last followed the
+     *     source
      */
-    public record Seen(long source, long local, long attempted) {}
+    public record Seen(long source, long local, long attempted, boolean promoted) {
+        public Seen afterPromotion() {
+            return new Seen(source, local, attempted, true);
+        }
+    }
 
     /**
      * A partition in which the group has an offset on the source.
@@ -58,18 +65,43 @@ public record OffsetCopy(boolean moved, Map<TopicPartition, Offset> commits) {
             return source.cappedAt(copiedEnd);
         }
 
+        /** Whether the local offset is left over from the time in which the topic was promoted. */
+        public boolean followsAgain() {
+            return !promoted && previous.filter(Seen::promoted).isPresent();
+        }
+
         public boolean changedLocally() {
             long now = local.offset();
-            if (now == wanted().offset() || (now == NONE && !promoted)) {
+            if (now == wanted().offset() || (now == NONE && !promoted) || followsAgain()) {
                 return false;
             }
             return previous.map(seen -> now != seen.local() && now != seen.attempted())
                     .orElse(promoted && now > wanted().offset());
         }
 
+        /**
+         * What the next round compares with. A commit on the source stays new until a round has
+         * acted on it, and for as long as its copy is capped.
+         *
+         * @param after the local offset that this round has decided
+         * @param committed whether that decision has taken effect
+         */
+        public Seen seen(long after, boolean committed) {
+            long there =
+                    previous.filter(_ -> !committed && !wanted().equals(local) && !changedLocally())
+                            .map(Seen::source)
+                            .orElse(after == wanted().offset() ? after : source.offset());
+            return new Seen(
+                    there,
+                    committed ? after : local.offset(),
+                    after,
+                    promoted || (followsAgain() && !committed));
+        }
+
         private boolean belongsToSource() {
             return !promoted
                     && (local.offset() == NONE
+                            || followsAgain()
                             || previous.filter(seen -> seen.source() != source.offset())
                                     .isPresent());
         }

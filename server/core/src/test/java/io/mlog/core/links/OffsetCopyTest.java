@@ -53,7 +53,7 @@ class OffsetCopyTest {
         Optional<Seen> seen =
                 sourceWas == null || localWas == null
                         ? Optional.empty()
-                        : Optional.of(new Seen(sourceWas, localWas, localWas));
+                        : Optional.of(new Seen(sourceWas, localWas, localWas, promoted));
 
         assertThat(
                         OffsetCopy.decide(
@@ -83,7 +83,7 @@ class OffsetCopyTest {
     @Test
     void anUnconfirmedCommitOfTheLinkIsNoLocalCommit() {
         Partition partition =
-                new Partition(A, true, 100, at(8), at(6), Optional.of(new Seen(6, 5, 6)));
+                new Partition(A, true, 100, at(8), at(6), Optional.of(new Seen(6, 5, 6, true)));
 
         assertThat(OffsetCopy.decide(false, false, List.of(partition)))
                 .isEqualTo(new OffsetCopy(false, Map.of(A, at(8))));
@@ -94,11 +94,69 @@ class OffsetCopyTest {
         List<Partition> partitions =
                 List.of(
                         new Partition(
-                                A, true, 100, at(5), at(200), Optional.of(new Seen(5, 200, 200))),
-                        new Partition(B, false, 100, at(8), at(6), Optional.of(new Seen(6, 6, 6))));
+                                A,
+                                true,
+                                100,
+                                at(5),
+                                at(200),
+                                Optional.of(new Seen(5, 200, 200, true))),
+                        new Partition(
+                                B,
+                                false,
+                                100,
+                                at(8),
+                                at(6),
+                                Optional.of(new Seen(6, 6, 6, false))));
 
         assertThat(OffsetCopy.decide(true, false, partitions))
                 .isEqualTo(new OffsetCopy(true, Map.of(B, at(8))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "no round saw the commits, false, 10, 10",
+        "a round saw the local commit, true, 10, 11",
+        "a round saw both commits, true, 20, 11"
+    })
+    void aTopicThatFollowsAgainTakesTheOffsetOfTheSource(
+            String name, boolean movedBefore, long sourceWas, long localWas) {
+        Seen seen = new Seen(sourceWas, localWas, localWas, false).afterPromotion();
+        Partition partition = new Partition(A, false, 100, at(20), at(11), Optional.of(seen));
+
+        assertThat(OffsetCopy.decide(movedBefore, false, List.of(partition)))
+                .as(name)
+                .isEqualTo(new OffsetCopy(false, Map.of(A, at(20))));
+    }
+
+    @Test
+    void aLocalCommitCountsAgainOnceTheOffsetHasFollowedTheSource() {
+        Seen promoted =
+                new Partition(A, true, 100, at(20), at(11), Optional.empty()).seen(11, true);
+        Partition adopted = new Partition(A, false, 100, at(20), at(11), Optional.of(promoted));
+        Partition afterDryRun =
+                new Partition(A, false, 100, at(20), at(11), Optional.of(adopted.seen(11, false)));
+        Partition afterCopy =
+                new Partition(A, false, 100, at(20), at(30), Optional.of(adopted.seen(20, true)));
+
+        assertThat(OffsetCopy.decide(true, false, List.of(afterDryRun)))
+                .isEqualTo(new OffsetCopy(false, Map.of(A, at(20))));
+        assertThat(OffsetCopy.decide(false, false, List.of(afterCopy)))
+                .isEqualTo(new OffsetCopy(true, Map.of()));
+    }
+
+    @Test
+    void aCappedOffsetOfAMovedGroupAdvancesWithTheRecords() {
+        Partition promoted =
+                new Partition(
+                        A, true, 100, at(5), at(200), Optional.of(new Seen(5, 200, 200, true)));
+        Partition lagging =
+                new Partition(B, false, 7, at(9), at(6), Optional.of(new Seen(6, 6, 6, false)));
+        Partition caughtUp =
+                new Partition(
+                        B, false, 100, at(9), lagging.wanted(), Optional.of(lagging.seen(7, true)));
+
+        assertThat(OffsetCopy.decide(true, false, List.of(promoted, caughtUp)))
+                .isEqualTo(new OffsetCopy(true, Map.of(B, at(9))));
     }
 
     private static Offset at(long offset) {

@@ -104,7 +104,8 @@ final class RunningLinks implements Feature, LinkService {
         TopicFences fences = new TopicFences(context);
         requests.on(FenceTopics.Request.class, fences::fence);
         requests.on(UnfenceTopics.Request.class, fences::unfence);
-        requests.on(ReverseLink.Request.class, new ReverseLinks(context, definitions)::serve);
+        requests.on(
+                ReverseLink.Request.class, new ReverseLinks(context, definitions, groups)::serve);
         cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups, topics);
         switches =
                 new Switches(

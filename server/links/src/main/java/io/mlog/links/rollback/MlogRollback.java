@@ -14,6 +14,7 @@ import io.mlog.links.cutover.SourceEnds;
 import io.mlog.links.cutover.SourceFence;
 import io.mlog.links.cutover.SwitchJob;
 import io.mlog.links.source.SourceProperties;
+import io.mlog.links.sync.GroupSync;
 import io.mlog.links.sync.SourceBrokers;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
@@ -50,6 +51,7 @@ import java.util.Set;
 final class MlogRollback implements Rollback.Steps {
     private final ReturningTopics topics;
     private final SourceFence fence;
+    private final GroupSync groups;
     private final SwitchLink.Request request;
     private final MlogClient source;
 
@@ -59,9 +61,14 @@ final class MlogRollback implements Rollback.Steps {
     private long goalSetAtMs;
     private long lastLag;
 
-    MlogRollback(ReturningTopics topics, SourceFence fence, SwitchLink.Request request) {
+    MlogRollback(
+            ReturningTopics topics,
+            SourceFence fence,
+            GroupSync groups,
+            SwitchLink.Request request) {
         this.topics = topics;
         this.fence = fence;
+        this.groups = groups;
         this.request = request;
         this.source = new MlogClient(topics.source());
     }
@@ -132,6 +139,7 @@ final class MlogRollback implements Rollback.Steps {
                 "the source accepts writes to %s: move the clients to it"
                         .formatted(listed(topics.names())));
         job.retry(() -> send(Optional.empty(), List.of(), true, false));
+        groups.beforeAdoption(topics.link().name(), topics.names());
         job.retry(() -> {
             var found = topics.source().metadata(topics.names()).data().topics();
             topics.commit(

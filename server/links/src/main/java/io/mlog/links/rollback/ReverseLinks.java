@@ -14,6 +14,7 @@ import io.mlog.links.cutover.SourceAccess;
 import io.mlog.links.setup.LinkDefinitions;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.SourceProperties;
+import io.mlog.links.sync.GroupSync;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
  * The old source's part of an {@link MlogRollback}: a temporary link from the cluster that has
  * taken over its topics. The link adds no topics on its own. Runs on the controller, and blocks.
  */
-public record ReverseLinks(FeatureContext context, LinkDefinitions definitions) {
+public record ReverseLinks(FeatureContext context, LinkDefinitions definitions, GroupSync groups) {
 
     public ReverseLink.Response serve(ReverseLink.Request request) {
         // The sender decides from the response which cluster may accept writes.
@@ -40,6 +41,7 @@ public record ReverseLinks(FeatureContext context, LinkDefinitions definitions) 
         TopicFences.requireCluster(image, request.clusterId());
         String name = "rollback-" + request.sourceClusterId();
         List<LinkStep> steps = new ArrayList<>();
+        List<String> adopted = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         request.connection()
                 .flatMap(connection -> define(image, name, connection, request))
@@ -55,6 +57,7 @@ public record ReverseLinks(FeatureContext context, LinkDefinitions definitions) 
             // The adoption removes the fence, so a repeated request truncates nothing.
             if (image.links().fencedBy(topic.id()).equals(Optional.of(request.sourceClusterId()))) {
                 steps.addAll(adopt(name, topic.id(), wanted));
+                adopted.add(topic.name());
             } else if (!owner.equals(Optional.of(name))
                     && !(request.dryRun() && image.links().isWritable(topic.id()))) {
                 throw new MlogException(
@@ -69,6 +72,7 @@ public record ReverseLinks(FeatureContext context, LinkDefinitions definitions) 
             steps.add(new LinkStep.Delete(name, false));
         }
         if (!request.dryRun() && !steps.isEmpty()) {
+            groups.beforeAdoption(name, adopted);
             LinkSteps.commit(context.log(), steps);
         }
         return describe(context.log().image(), name, warnings);

@@ -165,7 +165,7 @@ public final class Rollback implements Switch {
     private Steps steps(Link link, List<String> names, Request request) {
         ReturningTopics topics = new ReturningTopics(context, sources, progress, link, names);
         return link.sourceIsMlog()
-                ? new MlogRollback(topics, fence, request)
+                ? new MlogRollback(topics, fence, groups, request)
                 : new KafkaRollback(topics, fence, groups);
     }
 

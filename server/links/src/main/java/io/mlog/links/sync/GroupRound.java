@@ -114,7 +114,11 @@ final class GroupRound {
         String name = group.name();
         local.requireSameKind(group);
         boolean hasMembers = local.find(name).filter(Group::hasMembers).isPresent();
-        boolean joined = hasMembers || (everJoined(group) && !history.of(name).everJoined());
+        boolean joined =
+                hasMembers
+                        || (everJoined(group)
+                                && !history.of(name).everJoined()
+                                && partitions.stream().noneMatch(Partition::followsAgain));
         OffsetCopy copy = OffsetCopy.decide(hasMoved(name), joined, partitions);
         if (mode == Mode.OBSERVE) {
             copy = new OffsetCopy(copy.moved(), Map.of());
@@ -234,11 +238,15 @@ final class GroupRound {
     }
 
     private Optional<LinkedTopic> linked(String topic) {
+        return inLink(topic).filter(GroupRound::takesOffsets);
+    }
+
+    private Optional<LinkedTopic> inLink(String topic) {
         return context.log()
                 .image()
                 .links()
                 .topic(brokers.topicId(topic))
-                .filter(found -> found.link().equals(link.name()) && takesOffsets(found));
+                .filter(found -> found.link().equals(link.name()));
     }
 
     private long highWatermark(TopicPartition partition) {
@@ -248,20 +256,9 @@ final class GroupRound {
 
     private void remember(Group group, Result result, boolean committed) {
         Map<TopicPartition, Seen> seen = new HashMap<>(history.of(group.name()).offsets());
-        seen.keySet().removeIf(partition -> linked(partition.topic()).isEmpty());
+        seen.keySet().removeIf(partition -> inLink(partition.topic()).isEmpty());
         for (Partition each : result.partitions()) {
-            long after = result.localOffset(each).offset();
-            // A commit on the source stays new until a round has acted on it.
-            long there =
-                    each.previous()
-                            .filter(_ ->
-                                    !committed
-                                            && !each.wanted().equals(each.local())
-                                            && !each.changedLocally())
-                            .map(Seen::source)
-                            .orElse(each.source().offset());
-            seen.put(
-                    each.name(), new Seen(there, committed ? after : each.local().offset(), after));
+            seen.put(each.name(), each.seen(result.localOffset(each).offset(), committed));
         }
         history.put(group.name(), new OffsetHistory.Entry(everJoined(group), seen));
     }

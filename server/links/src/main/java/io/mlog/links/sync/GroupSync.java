@@ -170,6 +170,25 @@ public final class GroupSync implements LinkTask {
     }
 
     /**
+     * Must precede the link's adoption of these topics. If no round saw them promoted, the commits
+     * from that time would look like new local commits, which the link does not overwrite. This
+     * also applies to a reverse link, whose history can outlast its deletion until the next
+     * rollback.
+     */
+    public void beforeAdoption(String link, Collection<String> topics) {
+        OffsetHistory history = histories.get(link);
+        if (history == null || topics.isEmpty()) {
+            return;
+        }
+        history.copying.lock();
+        try {
+            history.markPromoted(Set.copyOf(topics));
+        } finally {
+            history.copying.unlock();
+        }
+    }
+
+    /**
      * Compares a limited number of groups, from that name on. Unless the link is paused, they are
      * copied first, because running consumers are always ahead of the last round.
      */

@@ -8,6 +8,7 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,16 @@ final class OffsetHistory {
                             memory.limitBytes(MemoryKind.GROUPS)));
         }
         groups.put(group, entry);
+    }
+
+    /** The caller holds {@link #copying}, so that no round overwrites the marks. */
+    synchronized void markPromoted(Set<String> topics) {
+        groups.replaceAll((_, entry) -> {
+            Map<TopicPartition, Seen> offsets = new HashMap<>(entry.offsets());
+            offsets.replaceAll((partition, seen) ->
+                    topics.contains(partition.topic()) ? seen.afterPromotion() : seen);
+            return new Entry(entry.everJoined(), offsets);
+        });
     }
 
     synchronized void retain(Predicate<String> wanted) {

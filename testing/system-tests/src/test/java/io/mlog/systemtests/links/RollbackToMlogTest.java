@@ -111,6 +111,25 @@ class RollbackToMlogTest {
         assertThat(link("rollback").ok().out()).contains("nothing to roll back");
     }
 
+    /** The pause keeps the link from reading the offsets between the two commits. */
+    @Test
+    void theStandbyCopiesACommitThatDirectlyFollowsTheRollback() throws Exception {
+        primary.createTopic(topic, 1);
+        primary.produce(topic, 0, 10);
+        primary.commit(topic, topic, 0, 1);
+        standby.link(topic, primary, topic);
+        link("cutover").ok();
+        standby.mlog("link", "pause", topic).ok();
+        standby.commit(topic, topic, 0, 2);
+        link("rollback").ok();
+        primary.commit(topic, topic, 0, 3);
+        standby.mlog("link", "resume", topic).ok();
+
+        // This command copies the offsets before it compares them.
+        standby.mlog("link", "verify", topic).ok();
+        assertThat(standby.committed(topic)).containsValue(3L);
+    }
+
     @Test
     void aFailbackEndsWithEqualLogsAndASavedTail() throws Exception {
         String tiered = topic + "-tiered";
