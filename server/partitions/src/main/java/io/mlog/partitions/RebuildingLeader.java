@@ -183,8 +183,8 @@ final class RebuildingLeader implements Role {
                                 change(() -> {
                                     if (!begun[0]) {
                                         log.restartAt(
-                                                BatchHeader.baseOffset(
-                                                        batches, batches.position()));
+                                                BatchHeader.baseOffset(batches, batches.position()),
+                                                /* keep= */ true);
                                         begun[0] = true;
                                     }
                                     log.appendCopied(batches, replica.nowMs());

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
-import io.mlog.storage.file.FileStore;
-import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -35,7 +33,7 @@ class CorruptReplicaTest extends ThreeReplicas {
 
     @Test
     void aRecordThatIsCorruptOnTheLeaderSurvivesTheRebuild() throws IOException {
-        ByteBuffer intact = content(new SegmentFiles(DIRECTORY, 1).log());
+        ByteBuffer intact = third.content(new SegmentFiles(DIRECTORY, 1).log());
         leader.disk.flipBit(new SegmentFiles(DIRECTORY, 1).log(), 40, 2);
         all(2, 2, 1, 1);
 
@@ -48,7 +46,7 @@ class CorruptReplicaTest extends ThreeReplicas {
         assertThat(third.log()).containsExactly("0=a");
         assertThat(keptAfterCleanup()).containsExactly(kept(1), kept(2));
         third.crash(Crash.POWER);
-        assertThat(content(kept(1))).isEqualTo(intact);
+        assertThat(third.content(kept(1))).isEqualTo(intact);
     }
 
     @Test
@@ -94,14 +92,6 @@ class CorruptReplicaTest extends ThreeReplicas {
                 .filter(SegmentFiles::isCutFile)
                 .sorted()
                 .toList();
-    }
-
-    private ByteBuffer content(Path path) throws IOException {
-        try (StoreFile file = third.disk.open(path, FileStore.Open.READ)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-            file.read(bytes, 0);
-            return bytes.clear();
-        }
     }
 
     private static Path kept(long baseOffset) {

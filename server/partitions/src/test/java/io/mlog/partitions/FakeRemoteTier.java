@@ -32,6 +32,9 @@ final class FakeRemoteTier implements RemoteTier {
     /** A download fails at this offset, although its object exists. */
     long corruptAt = -1;
 
+    /** How many further downloads succeed before {@link #corruptAt} applies. */
+    int intactDownloads;
+
     /** The metadata changes that leaders have requested. */
     final List<RemoteChange> changes = new ArrayList<>();
 
@@ -111,8 +114,9 @@ final class FakeRemoteTier implements RemoteTier {
     @Override
     public void download(TopicIdPartition partition, RemoteLog log, Consumer<ByteBuffer> sink)
             throws IOException {
+        boolean intact = intactDownloads-- > 0;
         for (ByteBuffer batch : batches) {
-            if (BatchHeader.baseOffset(batch, batch.position()) == corruptAt) {
+            if (!intact && BatchHeader.baseOffset(batch, batch.position()) == corruptAt) {
                 throw new IOException("the object is corrupt");
             }
             sink.accept(batch.duplicate());

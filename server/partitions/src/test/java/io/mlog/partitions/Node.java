@@ -33,6 +33,8 @@ import io.mlog.storage.LogToOpen;
 import io.mlog.storage.OpenedLog;
 import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.compaction.CompactionReport;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
@@ -251,6 +253,14 @@ final class Node implements AutoCloseable {
     }
 
     // ---- disk
+
+    ByteBuffer content(Path path) throws IOException {
+        try (StoreFile file = disk.open(path, FileStore.Open.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+            file.read(bytes, 0);
+            return bytes.clear();
+        }
+    }
 
     /** Runs the flush that was asked for; false when none was. */
     boolean flush() {

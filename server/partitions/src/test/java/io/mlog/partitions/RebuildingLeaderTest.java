@@ -8,6 +8,11 @@ import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -63,6 +68,71 @@ class RebuildingLeaderTest {
 
             assertThat(node.log()).containsExactly("0=old", "1=old", "2=old", "3=old");
         }
+    }
+
+    @Test
+    void localRecordsSurviveABackupThatFailsAfterItsCheck() throws IOException {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        try (Node node = electedWithoutLastRecord(tier)) {
+            ByteBuffer third = Node.bytes(node.partition.log().read(2, 1, 3, true));
+            tier.intactDownloads = 1;
+            tier.corruptAt = 2;
+
+            tier.work();
+            node.partition.log().flush();
+
+            assertThat(node.log()).containsExactly("0=a", "1=b");
+            assertThat(keptAfterCleanup(node)).containsExactly(third);
+            node.crash(Crash.POWER);
+            assertThat(keptAfterCleanup(node)).contains(third);
+        }
+    }
+
+    @Test
+    void noOldSegmentRemainsAfterARepeatedDownloadSucceeds() throws IOException {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        try (Node node = electedWithoutLastRecord(tier)) {
+            tier.intactDownloads = 1;
+            tier.corruptAt = 2;
+            tier.work();
+            assertThat(keptAfterCleanup(node)).isNotEmpty();
+
+            tier.corruptAt = -1;
+            node.time.pass(1000);
+            tier.work();
+
+            assertThat(node.log()).containsExactly("0=a", "1=b", "2=c", "3=d");
+            assertThat(keptAfterCleanup(node)).isEmpty();
+        }
+    }
+
+    /** The backup has four records. The compacted log has the first three, one in each segment. */
+    private static Node electedWithoutLastRecord(FakeRemoteTier tier) {
+        Node node = new Node(1, new ManualTimer(), tier);
+        node.compacted(true);
+        try (Node other = new Node(2, node.time)) {
+            other.image(2, 2, 2, 1, 2);
+            Stream.of("a", "b", "c", "d").forEach(value -> other.produce(Acks.LEADER, value));
+            for (int offset = 0; offset < 3; offset++) {
+                ByteBuffer batch = Node.bytes(other.partition.log().read(offset, 1, 3, true));
+                node.partition.log().appendCopied(batch, node.time.millis());
+                node.partition.log().roll();
+            }
+            node.partition.log().flush();
+            tier.upload(other, 4);
+        }
+        return node.image(1, 3, 3, 1, 1);
+    }
+
+    private static List<ByteBuffer> keptAfterCleanup(Node node) throws IOException {
+        node.partition.maintenance().clean();
+        List<ByteBuffer> kept = new ArrayList<>();
+        for (Path path : node.disk.list(node.partition.log().directory())) {
+            if (SegmentFiles.isCutFile(path)) {
+                kept.add(node.content(path));
+            }
+        }
+        return kept;
     }
 
     @ParameterizedTest

@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The former segments of a corrupt log that is being copied again. The leader's log can be corrupt
- * at another offset, so each segment stays as {@code OFFSET-cut-N.log} until its records are back.
- * After a restart of the broker, the remaining files are left to the operator. Any thread.
+ * The former segments of a log that is being copied again, from its leader or its backup. That
+ * source can be corrupt or disappear, so each segment stays as {@code OFFSET-cut-N.log} until its
+ * records are back. After a restart of the broker, the remaining files are left to the operator.
+ * Any thread.
  */
 final class KeptSegments {
     private static final Logger LOGGER = LoggerFactory.getLogger(KeptSegments.class);
@@ -29,7 +30,7 @@ final class KeptSegments {
     }
 
     /**
-     * Renames a segment that leaves the corrupt log.
+     * Renames a segment that leaves the log.
      *
      * @param epochs the epochs of the log that contained the segment
      */

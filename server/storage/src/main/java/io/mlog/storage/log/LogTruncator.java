@@ -43,16 +43,20 @@ final class LogTruncator {
     void truncateTo(long offset) throws IOException {
         exclusively(() -> {
             if (offset < log.startOffset()) {
-                restart(offset);
+                restart(offset, false);
             } else {
                 cutTo(offset);
             }
         });
     }
 
-    /** Removes all records. Blocks. */
-    void restartAt(long offset) throws IOException {
-        exclusively(() -> restart(offset));
+    /**
+     * Removes all records. Blocks.
+     *
+     * @param keep whether an intact log also leaves {@link KeptSegments}
+     */
+    void restartAt(long offset, boolean keep) throws IOException {
+        exclusively(() -> restart(offset, keep));
     }
 
     /**
@@ -162,8 +166,8 @@ final class LogTruncator {
         }
     }
 
-    private void restart(long offset) throws IOException {
-        boolean shortened = dropSegmentsFrom(offset);
+    private void restart(long offset, boolean keep) throws IOException {
+        boolean shortened = dropSegmentsFrom(offset, keep);
         Segment[] list = log.segments().list();
         LogPosition flushed = flush.flushed();
         LeaderEpochs epochs = log.epochs();
@@ -188,7 +192,7 @@ final class LogTruncator {
                 });
         // Dropping an empty segment frees no space, so a full disk could reject its replacement.
         if (!isEmptyAt(list, offset)) {
-            dropForRestart(list, 0, offset, epochs);
+            dropForRestart(list, 0, offset, epochs, keep);
             log.segments().replaceAll(first(log.context().files(offset)));
         }
         log.segments().active().force();
@@ -196,11 +200,12 @@ final class LogTruncator {
     }
 
     /** Drops the segments from index {@code first}. A corrupt log keeps what it must copy again. */
-    private void dropForRestart(Segment[] list, int first, long offset, LeaderEpochs epochs)
+    private void dropForRestart(
+            Segment[] list, int first, long offset, LeaderEpochs epochs, boolean keep)
             throws IOException {
         for (int i = list.length - 1; i >= first; i--) {
             BatchBoundary end = list[i].end();
-            if (log.health().isDamaged() && end.position() > 0 && end.offset() > offset) {
+            if ((keep || log.health().isDamaged()) && end.position() > 0 && end.offset() > offset) {
                 keptSegments.add(list[i], epochs);
             } else {
                 log.dropped().add(list[i]);
@@ -223,7 +228,7 @@ final class LogTruncator {
      *
      * @return whether segments were dropped
      */
-    private boolean dropSegmentsFrom(long offset) throws IOException {
+    private boolean dropSegmentsFrom(long offset, boolean keep) throws IOException {
         Segment[] list = log.segments().list();
         int kept = LogSegments.floor(list, offset - 1);
         if (kept < 0
@@ -232,7 +237,7 @@ final class LogTruncator {
             return false;
         }
         endWith(list, kept, list[kept].end());
-        dropForRestart(list, kept + 1, offset, log.epochs());
+        dropForRestart(list, kept + 1, offset, log.epochs(), keep);
         log.store().syncDirectory(log.directory());
         log.dropped().reap(); // Makes room for the next recovery point.
         return true;

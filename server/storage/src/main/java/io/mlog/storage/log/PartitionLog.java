@@ -170,8 +170,17 @@ public final class PartitionLog {
      * {@link #truncateTo} does.
      */
     public void restartAt(long offset) {
+        restartAt(offset, false);
+    }
+
+    /**
+     * As {@link #restartAt(long)}.
+     *
+     * @param keep whether the old segments stay as files until their records are in the log again
+     */
+    public void restartAt(long offset, boolean keep) {
         log.health().check();
-        cut("resetting the log to offset " + offset, () -> truncator.restartAt(offset));
+        cut("resetting the log to offset " + offset, () -> truncator.restartAt(offset, keep));
         log.health().whole();
     }
 
