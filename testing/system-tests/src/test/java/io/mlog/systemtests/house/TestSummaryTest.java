@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The last lines of a test run, which may be all that a build machine keeps. */
+/** A test run in the background, and its last lines, which may be all that CI keeps. */
 class TestSummaryTest {
     private static final String MAVEN_OUTPUT =
             """
@@ -40,25 +40,17 @@ class TestSummaryTest {
             cd "$1"
             mkdir scripts
             cp "$2"/scripts/{run-tests,failed-tests.awk} scripts/
-            printf '#!/bin/sh\\ncat output' >mvn
+            printf '#!/bin/sh\\n%s' "$3" >mvn
             chmod +x mvn
-            PATH=$PWD:$PATH scripts/run-tests test -Dtest=LogTest
+            PATH=$PWD:$PATH scripts/run-tests test -Dtest=LogTest &
+            wait $!
             """;
 
     @Test
     void failedTestsAreListedAfterMavensOutput(@TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("output"), MAVEN_OUTPUT);
 
-        Ran ran =
-                Commands.run(
-                        Duration.ofSeconds(50),
-                        Launch.of(
-                                "bash",
-                                "-ec",
-                                SCRIPT,
-                                "bash",
-                                folder.toString(),
-                                Checkout.root().toString()));
+        Ran ran = run(folder, "cat output");
 
         assertThat(ran.exit()).isOne();
         assertThat(ran.out())
@@ -72,5 +64,20 @@ class TestSummaryTest {
                           java.io.IOException: 100% full
                           at (Log.java:5)
                         """);
+    }
+
+    @Test
+    void testsInABackgroundJobCanInterruptTheirProcesses(@TempDir Path folder) throws Exception {
+        Ran ran = run(folder, "trap 'echo interrupted' INT; kill -INT $$");
+
+        assertThat(ran.ok().out()).contains("interrupted");
+    }
+
+    /** Runs the script with a shell command in place of Maven. */
+    private static Ran run(Path folder, String maven) throws Exception {
+        String root = Checkout.root().toString();
+        return Commands.run(
+                Duration.ofSeconds(50),
+                Launch.of("bash", "-ec", SCRIPT, "bash", folder.toString(), root, maven));
     }
 }
