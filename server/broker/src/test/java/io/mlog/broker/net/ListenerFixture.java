@@ -28,10 +28,12 @@ final class ListenerFixture implements AutoCloseable {
     final Metrics metrics = new Metrics();
     final RequestMetrics requests = new RequestMetrics();
     final Listener listener;
+    final MemoryBudget memory;
 
     private ListenerFixture(ConnectionLimits limits, Transport transport, long answerMs)
             throws IOException {
         ListenerServices beforeReady = beforeReady(metrics, requests);
+        memory = beforeReady.memory();
         listener = Listener.bind(List.of(FREE_PORT), transport, limits, beforeReady, answerMs);
     }
 

@@ -3,6 +3,7 @@ package io.mlog.broker.net;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.services.MemoryKind;
 import io.netty.buffer.AdaptiveByteBufAllocator;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -113,6 +114,24 @@ class ListenerLimitsTest {
             int answered = listener.services.taken.get();
             assertThat(answered).isLessThan(100);
             eventually("all slices back", () -> slice.releases() == answered);
+        }
+    }
+
+    /** The peer keeps reading, so no time limit applies. */
+    @Test
+    void aKafkaResponseBeyondTheHardMemoryLimitClosesItsConnection() throws Exception {
+        try (ListenerFixture listener = ListenerFixture.serving();
+                Peer peer = Peer.withSmallReceiveBuffer(listener.port())) {
+            peer.sendFrame(FakeServices.kafkaRequest("hold a"));
+            eventually("taken", () -> listener.services.heldKafka.containsKey("a"));
+            MemoryKind unread = MemoryKind.RESPONSE_BUFFERS;
+            listener.memory.add(unread, 2 * unread.shareOf(listener.memory.totalBytes()));
+
+            listener.services.answerKafka("a", FakeServices.send("x".repeat(8 << 20)));
+
+            assertThat(peer.readToEnd()).hasSizeLessThan(8 << 20);
+            String closed = "mlog_connections_closed_total{reason=\"not_reading\"}";
+            eventually("counted", () -> listener.metric(closed) == 1);
         }
     }
 

@@ -157,10 +157,12 @@ class WorkMemoryTest {
                 idle.getLast().send(requests.array());
             }
 
+            // A slow broker closes stalled connections before it reaches the hard limit, and
+            // logs only a client's first fault. ListenerLimitsTest forces the hard limit.
             Await.until(
                     LIMIT,
-                    "the hard limit",
-                    () -> broker.process().output().contains("unread responses is exhausted"));
+                    "a disconnection for lack of memory",
+                    () -> broker.process().output().contains("the memory for unread responses"));
             assertThat(metric("mlog_memory_usage_ratio{kind=\"response_buffers\"}")).isLessThan(4);
             try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
                 assertThat(producer.send(new ProducerRecord<>("small", new byte[1])).get().offset())
