@@ -199,7 +199,7 @@ final class LogTruncator {
         log.store().syncDirectory(log.directory());
     }
 
-    /** Drops the segments from index {@code first}. A corrupt log keeps what it must copy again. */
+    /** Drops the segments from index {@code first}, or moves them to {@link KeptSegments}. */
     private void dropForRestart(
             Segment[] list, int first, long offset, LeaderEpochs epochs, boolean keep)
             throws IOException {
