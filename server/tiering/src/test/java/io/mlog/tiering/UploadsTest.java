@@ -10,6 +10,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionStatus;
 import io.mlog.tiering.objects.Keys;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UploadsTest {
     private final ByteArrayOutputStream produced = new ByteArrayOutputStream();
@@ -206,6 +210,30 @@ class UploadsTest {
 
         log.pass(75_000);
         assertThat(log.partition.tiered().startOffset()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLastUploadedOffsetOutlivesTheObjects(boolean byRetention) throws IOException {
+        TieredPartition log =
+                new TieredPartition(byRetention ? Map.of("retention.ms", "60000") : Map.of());
+        for (int i = 0; i < 5; i++) {
+            log.produce(10);
+        }
+        log.uploadAndDropLocally();
+
+        if (!byRetention) {
+            var _ = log.records.deleteRecords(TieredPartition.NAME, 5, 1000);
+        }
+        log.pass(75_000 + 3 * DELETE_DELAY_MS);
+
+        assertThat(log.objects(".data")).isEmpty();
+        assertThat(log.records.findOffset(TieredPartition.NAME, new OffsetWanted.LatestUploaded()))
+                .isCompletedWithValue(new OffsetFound(4, -1, -1));
+
+        byte[] next = log.produce(10);
+        log.uploadAndDropLocally();
+        assertThat(log.readAll()).isEqualTo(next);
     }
 
     @Test

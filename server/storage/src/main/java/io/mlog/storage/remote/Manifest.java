@@ -39,12 +39,17 @@ public record Manifest(
 
     /** A manifest without objects, which the first upload continues at {@code offset}. */
     public static Manifest empty(TopicPartition partition, long offset) {
+        return empty(partition, offset, -1);
+    }
+
+    /** The same after deleted records, whose last batch had the leader epoch {@code lastEpoch}. */
+    public static Manifest empty(TopicPartition partition, long offset, int lastEpoch) {
         return new Manifest(
                 "",
                 partition,
                 offset,
                 offset,
-                -1,
+                lastEpoch,
                 0,
                 List.of(),
                 List.of(),

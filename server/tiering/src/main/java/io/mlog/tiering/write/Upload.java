@@ -144,10 +144,13 @@ final class Upload {
                     ? manifestOf(draft)
                     : Manifest.empty(partition.name(), draft.end());
         }
-        return continues()
-                ? manifestOf(task.remote)
-                : Manifest.empty(
-                        partition.name(), TierPlan.firstWaiting(task.remote, task.local.start()));
+        if (continues()) {
+            return manifestOf(task.remote);
+        }
+        long first = TierPlan.firstWaiting(task.remote, task.local.start());
+        // The epoch marks the last uploaded record, which ListOffsets reports after its deletion.
+        return Manifest.empty(
+                partition.name(), first, first == task.remote.end() ? task.remote.lastEpoch() : -1);
     }
 
     private Manifest manifestOf(RemoteLog log) throws IOException {
