@@ -513,7 +513,13 @@ final class BrokerStart {
             StartupFutures.forResult(reconciler.actedOn(inService));
             closing.onEnd(() -> hosted.all().forEach(BrokerStart::stop));
         }
-        timer.every(TICK_MS, () -> hosted.tick(broker.self().brokerId(), context.proposals()));
+        timer.every(
+                TICK_MS,
+                () ->
+                        hosted.tick(
+                                broker.self().brokerId(),
+                                registration.quorum().silentMs(),
+                                context.proposals()));
         timer.every(
                 TICK_MS,
                 () -> {

@@ -88,8 +88,8 @@ public final class HostedPartitions {
     }
 
     /** Runs the periodic work of all partitions: see {@link Partition#tick}. Any thread. */
-    public void tick(int self, IsrProposals proposals) {
-        partitions.values().forEach(Partition::tick);
+    public void tick(int self, long controllerSilentMs, IsrProposals proposals) {
+        partitions.values().forEach(each -> each.tick(controllerSilentMs));
         unopened.values().forEach(each -> each.resign(self, proposals));
     }
 

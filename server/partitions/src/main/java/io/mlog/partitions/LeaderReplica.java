@@ -135,8 +135,8 @@ final class LeaderReplica implements Role {
                 leadership.followers(replica.nowMs()));
     }
 
-    void tick() {
-        leadership.tick(replica.nowMs());
+    void tick(long controllerSilentMs) {
+        leadership.tick(controllerSilentMs, replica.nowMs());
         decided();
     }
 

@@ -220,20 +220,22 @@ public final class Partition implements FetchTarget {
     /**
      * Runs the periodic work: a leader checks whether its followers keep up, and hands over when
      * its log is offline or damaged. Any thread.
+     *
+     * @param controllerSilentMs for how long this broker has had no contact with a controller
      */
-    public void tick() {
+    public void tick(long controllerSilentMs) {
         if (replica.role() instanceof LeaderReplica leader && leader.hasFollowers()) {
             replica.locked(() -> {
                 if (replica.role() instanceof LeaderReplica present) {
-                    tick(present);
+                    tick(present, controllerSilentMs);
                 }
             });
         }
     }
 
-    private void tick(LeaderReplica leader) {
+    private void tick(LeaderReplica leader, long controllerSilentMs) {
         if (replica.stopped() == null) {
-            leader.tick();
+            leader.tick(controllerSilentMs);
             if (replica.log().isDamaged()) {
                 leader.resign();
             }

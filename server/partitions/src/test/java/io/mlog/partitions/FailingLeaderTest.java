@@ -25,16 +25,16 @@ class FailingLeaderTest extends ThreeReplicas {
                 new IsrProposal(1, 1, List.of(new IsrMember(2, 20), new IsrMember(3, 30)));
         assertThat(leader.proposals).containsExactly(handOver);
 
-        leader.partition.tick();
+        leader.partition.tick(0);
         assertThat(leader.proposals).as("repeated").containsExactly(handOver, handOver);
         leader.image(1, 1, 2, 2, 1, 3);
-        leader.partition.tick();
+        leader.partition.tick(0);
         assertThat(leader.proposals.getLast())
                 .as("on the newest image")
                 .isEqualTo(new IsrProposal(1, 2, List.of(new IsrMember(3, 30))));
         leader.image(3, 2, 3, 2, 3);
         leader.proposals.clear();
-        leader.partition.tick();
+        leader.partition.tick(0);
         assertThat(leader.proposals).isEmpty();
     }
 
@@ -50,7 +50,7 @@ class FailingLeaderTest extends ThreeReplicas {
         }
         leader.damage();
 
-        leader.partition.tick();
+        leader.partition.tick(0);
         assertThat(leader.proposals)
                 .containsExactly(
                         new IsrProposal(1, 1, List.of(new IsrMember(2, 20), new IsrMember(3, 30))));
@@ -98,7 +98,7 @@ class FailingLeaderTest extends ThreeReplicas {
         leader.disk.faults().failForces(file -> true);
         leader.produce(Acks.ALL, "a");
         leader.flush();
-        leader.partition.tick();
+        leader.partition.tick(0);
 
         assertThat(leader.answer().error()).isEqualTo(ErrorCode.STORAGE_ERROR);
         assertThat(leader.proposals).isEmpty();

@@ -52,7 +52,7 @@ class IdleFetchesTest extends ReplicaSessionScene {
     private void pass(int ms) {
         for (int left = ms; left > 0; left -= WAIT_MS) {
             timer.pass(Math.min(left, WAIT_MS));
-            leader.tick(timer.millis());
+            leader.tick(0, timer.millis());
         }
     }
 

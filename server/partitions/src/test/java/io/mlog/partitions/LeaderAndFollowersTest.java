@@ -148,7 +148,7 @@ class LeaderAndFollowersTest extends ThreeReplicas {
         all(1, 2, 1, 1, 2);
         for (int i = 0; i < 7; i++) {
             time.pass(500);
-            leader.partition.tick();
+            leader.partition.tick(0);
         }
 
         assertThat(leader.proposals).hasSize(1);

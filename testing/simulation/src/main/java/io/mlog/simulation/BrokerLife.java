@@ -284,7 +284,8 @@ final class BrokerLife {
                     serves = true;
                     flusher.beginCheckpoints();
                 });
-        lifetime.every(TICK_MS, () -> hosted.tick(self.brokerId(), context.proposals()));
+        lifetime.every(
+                TICK_MS, () -> hosted.tick(self.brokerId(), seat.silentMs(), context.proposals()));
         lifetime.every(
                 TICK_MS,
                 () -> {

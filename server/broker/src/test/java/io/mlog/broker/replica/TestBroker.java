@@ -340,7 +340,7 @@ final class TestBroker implements AutoCloseable {
 
     /** Its partitions look at the clock. */
     void tick() {
-        hosted.all().forEach(Partition::tick);
+        hosted.all().forEach(each -> each.tick(0));
     }
 
     /** Ends everything that talks to others, as the death of the process would. */

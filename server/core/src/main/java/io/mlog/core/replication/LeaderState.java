@@ -38,6 +38,7 @@ public final class LeaderState {
     private long joinLogStart;
     private boolean proposalOpen;
     private long proposedMs;
+    private long earliestHandOverMs;
     private Optional<IsrProposal> toSend = Optional.empty();
 
     /**
@@ -220,9 +221,17 @@ public final class LeaderState {
         review(now);
     }
 
-    /** Time has passed: demotes who lags, and repeats a proposal of which nothing was heard. */
-    public void tick(long nowMs) {
+    /**
+     * Time has passed: demotes who lags, and repeats a proposal of which nothing was heard.
+     *
+     * @param controllerSilentMs for how long this broker has had no contact with a controller
+     */
+    public void tick(long controllerSilentMs, long nowMs) {
         long now = passTime(nowMs);
+        if (controllerSilentMs > limits.lagTimeMs() / 2) {
+            // A resignation would be applied only after the outage, when the followers are back.
+            earliestHandOverMs = now + limits.lagTimeMs();
+        }
         for (FollowerProgress each : followers) {
             each.looked(safeOffset, now);
         }
@@ -328,7 +337,7 @@ public final class LeaderState {
     }
 
     private void handOver(long now) {
-        if (!proposalOpen || now - proposedMs >= PROPOSE_AGAIN_MS) {
+        if (now >= earliestHandOverMs && (!proposalOpen || now - proposedMs >= PROPOSE_AGAIN_MS)) {
             proposalOpen = true;
             proposedMs = now;
             toSend = view.resignation();

@@ -82,6 +82,53 @@ class InSyncRulesTest {
         assertThat(leader.proposed()).containsExactly(2, 3);
     }
 
+    @Test
+    void aLeaderStaysIfItsFollowersWereSilentOnlyDuringAnOutageOfTheController() {
+        Leader leader = new Leader(100, 2, 1, 2, 3);
+        leader.reachesController = false;
+        leader.passesWhile(10_000, () -> assertThat(leader.proposed()).isEmpty());
+
+        leader.reachesController = true;
+        leader.passesWhile(1000, () -> assertThat(leader.proposed()).isEmpty());
+        leader.fetched(2, 100);
+        leader.fetched(3, 100);
+
+        leader.passesWhile(
+                5000,
+                () -> {
+                    leader.fetched(2, 100);
+                    leader.fetched(3, 100);
+                    assertThat(leader.proposed()).isEmpty();
+                });
+    }
+
+    @Test
+    void aLeaderResignsIfItsFollowersStaySilentForTheLagTimeAfterTheControllerReturns() {
+        Leader leader = new Leader(100, 2, 1, 2, 3);
+        leader.reachesController = false;
+        leader.passesWhile(10_000, () -> {});
+
+        leader.reachesController = true;
+        leader.passesWhile(2999, () -> {});
+        assertThat(leader.proposed()).isEmpty();
+        leader.passes(1);
+
+        assertThat(leader.proposed()).containsExactly(2, 3);
+    }
+
+    @Test
+    void aShortElectionOfTheControllerDoesNotDelayAResignation() {
+        Leader leader = new Leader(100, 2, 1, 2, 3);
+        leader.passesWhile(1000, () -> {});
+        leader.reachesController = false;
+        leader.passesWhile(1500, () -> {});
+        leader.reachesController = true;
+
+        leader.passesWhile(501, () -> {});
+
+        assertThat(leader.proposed()).containsExactly(2, 3);
+    }
+
     /** A look between the two would else find one follower to drop, and then one too few. */
     @Test
     void aLeaderWhoseFollowersFallSilentOneAfterTheOtherHandsOverToBoth() {

@@ -24,6 +24,8 @@ final class Leader {
     int partitionEpoch = 40;
     long logEnd = 100;
     long nowMs = 1_000_000;
+    boolean reachesController = true;
+    private long controllerSilentMs;
 
     Leader(long highWatermark, int minIsr, Integer... isr) {
         this.isr = List.of(isr);
@@ -87,7 +89,8 @@ final class Leader {
 
     void passes(long ms) {
         nowMs += ms;
-        leadership.tick(nowMs);
+        controllerSilentMs = reachesController ? 0 : controllerSilentMs + ms;
+        leadership.tick(controllerSilentMs, nowMs);
     }
 
     /** Time passes in ticks of half a second while {@code each} happens after every one. */

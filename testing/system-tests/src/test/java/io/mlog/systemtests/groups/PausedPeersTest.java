@@ -27,8 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PausedPeersTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** Longer than the coordinator waits for the metadata before it responds. */
-    private static final Duration PAUSE = Duration.ofSeconds(3);
+    /**
+     * Longer than the coordinator waits for the metadata before it responds, and longer than {@code
+     * isr-lag-time}, after which a leader with silent followers could resign.
+     */
+    private static final Duration PAUSE = Duration.ofSeconds(4);
 
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
