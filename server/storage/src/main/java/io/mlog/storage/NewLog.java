@@ -18,6 +18,8 @@ public final class NewLog {
     /** Whether the log takes over a directory that has lost its {@code partition.metadata}. */
     boolean takesOver;
 
+    boolean plainNameOnly;
+
     /** Chosen once, because the other logs of a batch create and delete directories. */
     @Nullable Path directory;
 
@@ -28,6 +30,14 @@ public final class NewLog {
         this.name = name;
         this.config = config;
         this.producers = producers;
+    }
+
+    /**
+     * Makes the creation fail if the name {@code TOPIC-PARTITION} is taken, because 0.2.0 opens no
+     * other directory.
+     */
+    public void requirePlainName() {
+        plainNameOnly = true;
     }
 
     Path directory() {

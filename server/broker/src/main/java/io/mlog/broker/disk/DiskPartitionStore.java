@@ -3,6 +3,7 @@ package io.mlog.broker.disk;
 import io.mlog.broker.topics.PartitionStore;
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
@@ -243,7 +244,7 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     @Override
-    public List<Opened> open(List<ImageDelta.Replica> replicas) {
+    public List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion) {
         Map<TopicId, TopicSettings> settings = new HashMap<>();
         List<NewLog> missing = new ArrayList<>();
         List<Opened> opened = new ArrayList<>();
@@ -255,6 +256,9 @@ public final class DiskPartitionStore implements PartitionStore {
                             topic,
                             settings.computeIfAbsent(topic.id(), _ -> settings(topic)),
                             missing));
+        }
+        if (metadataVersion < MetadataLevel.SAFEGUARDS) {
+            missing.forEach(NewLog::requirePlainName);
         }
         directory.createLogs(missing, creation);
         return opened;

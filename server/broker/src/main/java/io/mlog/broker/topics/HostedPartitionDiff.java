@@ -134,7 +134,7 @@ final class HostedPartitionDiff {
                 wanted.add(new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
             }
         }
-        List<PartitionStore.Opened> opened = store.open(wanted);
+        List<PartitionStore.Opened> opened = store.open(wanted, acted.level());
         for (int i = 0; i < wanted.size(); i++) {
             host(wanted.get(i), opened.get(i));
         }

@@ -35,8 +35,12 @@ public interface PartitionStore {
         Partition take() throws IOException;
     }
 
-    /** Opens the replicas, and creates those that do not exist. Results are in the same order. */
-    List<Opened> open(List<ImageDelta.Replica> replicas);
+    /**
+     * Opens the replicas, and creates those that do not exist. Results are in the same order.
+     *
+     * @param metadataVersion limits the formats that may be written
+     */
+    List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion);
 
     /** Whether the partition has a log here that cannot be opened until the disk has space. */
     default boolean awaitsSpace(TopicPartition name) {

@@ -6,6 +6,7 @@ import io.mlog.broker.topics.Reconciler;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
@@ -62,6 +63,8 @@ abstract class OneOfThreeBrokers {
     final Queue<Runnable> betweenSteps = new ArrayDeque<>();
 
     MemoryFileStore disk = new MemoryFileStore(time::millis);
+    int metadataVersion = MetadataLevel.NEWEST;
+    String brokerVersion = "1";
     DataDirectory directory;
     Map<String, String> topicDefaults = Map.of();
     HostedPartitions hosted = new HostedPartitions();
@@ -69,7 +72,7 @@ abstract class OneOfThreeBrokers {
 
     @BeforeEach
     void start() throws IOException {
-        submit(new MetadataCommand.CreateCluster("cluster"));
+        submit(new MetadataCommand.CreateCluster("cluster", metadataVersion));
         for (int id = 1; id <= 3; id++) {
             register(id, 10L * id);
             unfence(id, 10L * id, List.of());
@@ -152,7 +155,7 @@ abstract class OneOfThreeBrokers {
                         new HostPort("127.0.0.1", 9090 + id),
                         new HostPort("127.0.0.1", 9190 + id),
                         null,
-                        "1"));
+                        brokerVersion));
     }
 
     void unfence(int id, long boot, List<TopicIdPartition> suspects) {

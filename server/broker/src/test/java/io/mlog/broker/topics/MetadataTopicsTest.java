@@ -216,7 +216,7 @@ class MetadataTopicsTest {
         }
 
         @Override
-        public List<Opened> open(List<ImageDelta.Replica> replicas) {
+        public List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion) {
             return Collections.nCopies(
                     replicas.size(),
                     () -> {
