@@ -3,9 +3,11 @@ package io.mlog.systemtests.groups;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.model.InternalTopics;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.PythonSpeaker;
 import java.nio.file.Path;
@@ -57,6 +59,8 @@ class PausedPeersTest {
             try (Child consumer =
                     Child.start(python.script("resume", cluster.addresses(), TOPIC, GROUP))) {
                 consumer.out().awaitLine(LIMIT, "the assignment", "assigned"::equals);
+                ClusterView view = new ClusterView(cluster);
+                int epoch = view.coordinatorEpoch(1, InternalTopics.CONSUMER_OFFSETS, GROUP);
                 for (Child broker : others) {
                     broker.signal("STOP");
                 }
@@ -69,6 +73,14 @@ class PausedPeersTest {
 
                 assertThat(consumer.awaitExit(LIMIT)).as(consumer.output()).isZero();
                 assertThat(consumer.out().lastLine()).isEqualTo("second");
+
+                // The consumer's request can overtake a resignation that waited for the quorum.
+                for (int node = 1; node <= cluster.size(); node++) {
+                    view.awaitAllInSync(LIMIT, node, InternalTopics.CONSUMER_OFFSETS);
+                    assertThat(view.coordinatorEpoch(node, InternalTopics.CONSUMER_OFFSETS, GROUP))
+                            .as("the coordinator's leader epoch on node-%d", node)
+                            .isEqualTo(epoch);
+                }
             }
         }
     }

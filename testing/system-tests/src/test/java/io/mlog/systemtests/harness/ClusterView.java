@@ -37,6 +37,14 @@ public final class ClusterView {
         return leader(asked, topic, Utils.abs(key.hashCode()) % partitions);
     }
 
+    /** The leader epoch of that same partition. */
+    public int coordinatorEpoch(int asked, String topic, String key) throws Exception {
+        int partitions = describe(asked, topic).path("partitions").size();
+        return partition(asked, topic, Utils.abs(key.hashCode()) % partitions)
+                .required("leaderEpoch")
+                .asInt();
+    }
+
     /** The node that leads the metadata, as {@code asked} knows. */
     public OptionalInt raftLeader(int asked) throws Exception {
         return number(JSON.readTree(cluster.describe(asked)).path("raft").path("leader"));
