@@ -79,13 +79,12 @@ final class LocalRetention {
         TieredLog tiered = replica.tiered();
         long wanted = expiredEnd;
         try {
+            RemoteLog remote = tiered.remote();
+            long from = Math.max(replica.log().logStartOffset(), remote.start());
+            long present = tiered.tier().storedEnd(tiered, remote, from, wanted);
+            // After an unclean election, the store may have other records at these offsets.
             long stored =
-                    tiered.tier()
-                            .storedEnd(
-                                    tiered,
-                                    tiered.remote(),
-                                    replica.log().logStartOffset(),
-                                    wanted);
+                    Math.min(present, LocalOnlyRecords.divergence(replica, remote, from, present));
             dropBelow(stored);
             if (stored < wanted) {
                 failed("the remote store lacks offset " + stored);

@@ -74,6 +74,11 @@ final class NoRemoteTier implements RemoteTier {
     }
 
     @Override
+    public int epochAt(TopicIdPartition partition, RemoteLog log, long offset) {
+        throw unused();
+    }
+
+    @Override
     public ByteBuffer producers(TopicIdPartition partition, RemoteLog log) {
         throw unused();
     }

@@ -136,14 +136,18 @@ final class RebuildingLeader implements Role {
         PartitionLog log = replica.log();
         long endBefore = log.logEndOffset();
         if (remote.isEmpty()) {
-            change(() -> log.restartAt(remote.end()));
+            change(() -> {
+                new LostRecords(remote.end(), replica.readableEnd()).save(replica);
+                log.restartAt(remote.end());
+            });
         } else if (tiered.isKeptLocally()) {
             download(remote);
         } else {
             ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
-            long firstOnlyLocal = tiered.firstOnlyLocal(remote);
+            LocalOnlyRecords localOnly = LocalOnlyRecords.find(replica, remote);
             change(() -> {
-                tiered.keepOnlyLocal(firstOnlyLocal);
+                localOnly.lost().save(replica);
+                localOnly.saveMissing(replica);
                 log.restartAt(remote.end(), remote.lastEpoch(), producers);
             });
         }

@@ -107,13 +107,12 @@ final class RemoteRestart {
         try {
             ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
             requireSkippedRecords(remote, leaderStart);
-            long firstOnlyLocal = tiered.firstOnlyLocal(remote);
+            LocalOnlyRecords localOnly = LocalOnlyRecords.find(replica, remote);
             LOG.info(
                     "resetting the log of {} to offset {}, the end of its remote log",
                     replica.name(),
                     remote.end());
-            return Optional.of(
-                    FollowerTruncation.after(remote, producers, firstOnlyLocal, highWatermark));
+            return Optional.of(FollowerTruncation.after(remote, producers, localOnly));
         } catch (IOException | MlogException failure) {
             return failed(failure);
         }

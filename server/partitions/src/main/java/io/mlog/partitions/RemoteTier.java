@@ -99,6 +99,9 @@ public interface RemoteTier {
      */
     long storedEnd(TieredLog replica, RemoteLog log, long from, long to) throws IOException;
 
+    /** The leader epoch of the batch that contains {@code offset}. Downloads one chunk; blocks. */
+    int epochAt(TopicIdPartition partition, RemoteLog log, long offset) throws IOException;
+
     /** The producer snapshot at the end of a remote log that is not empty. Blocks. */
     ByteBuffer producers(TopicIdPartition partition, RemoteLog log) throws IOException;
 

@@ -14,12 +14,9 @@ import io.mlog.services.OffsetFound;
 import io.mlog.services.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.StableReader;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A replica's local log together with the partition's remote log. The local log's start offset is
@@ -27,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * unless a method says so.
  */
 public final class TieredLog {
-    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
-
     /** How long a failed read is reported if no consumer repeats it. */
     private static final long FAILED_READ_MS = 60_000;
 
@@ -181,28 +176,6 @@ public final class TieredLog {
         return isReadable(remote)
                 && replica.log().producerBase().offset() < remote.end()
                 && replica.log().producerBase().prepareAdvance();
-    }
-
-    /**
-     * The first offset of the local records that the store should have but lacks; -1 if it has them
-     * all. Called before the local log is replaced by the remote log. Blocks on the store.
-     */
-    long firstOnlyLocal(RemoteLog remote) throws IOException {
-        long from = Math.max(replica.log().logStartOffset(), remote.start());
-        long to = Math.min(replica.log().logEndOffset(), remote.end());
-        long stored = from < to ? tier().storedEnd(this, remote, from, to) : to;
-        return stored < to ? stored : -1;
-    }
-
-    /** Saves the records from {@link #firstOnlyLocal} on in a file. Blocks on the disk. */
-    void keepOnlyLocal(long offset) {
-        if (offset >= 0) {
-            LOG.error(
-                    "the remote store lacks records of {} from offset {} on; this replica's records are saved in {}",
-                    replica.name(),
-                    offset,
-                    replica.log().keepCopyFrom(offset));
-        }
     }
 
     /**

@@ -8,6 +8,7 @@ import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
+import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.io.IOException;
@@ -104,6 +105,18 @@ final class FakeRemoteTier implements RemoteTier {
     @Override
     public long storedEnd(TieredLog replica, RemoteLog log, long from, long to) {
         return Math.min(to, missingFrom);
+    }
+
+    @Override
+    public int epochAt(TopicIdPartition partition, RemoteLog log, long offset) throws IOException {
+        if (offset == corruptAt) {
+            throw new CorruptObjectException("the object is corrupt");
+        }
+        return batches.stream()
+                .filter(batch -> BatchHeader.lastOffset(batch, 0) >= offset)
+                .map(batch -> BatchHeader.leaderEpoch(batch, 0))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

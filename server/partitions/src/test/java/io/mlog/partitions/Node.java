@@ -38,6 +38,7 @@ import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -260,6 +261,17 @@ final class Node implements AutoCloseable {
             file.read(bytes, 0);
             return bytes.clear();
         }
+    }
+
+    /** The contents of the files {@code OFFSET-cut-N.log}. */
+    List<ByteBuffer> savedFiles() throws IOException {
+        List<ByteBuffer> saved = new ArrayList<>();
+        for (Path path : disk.list(partition.log().directory())) {
+            if (SegmentFiles.isCutFile(path)) {
+                saved.add(content(path));
+            }
+        }
+        return saved;
     }
 
     /** Runs the flush that was asked for; false when none was. */

@@ -8,11 +8,8 @@ import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
-import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -126,13 +123,7 @@ class RebuildingLeaderTest {
 
     private static List<ByteBuffer> keptAfterCleanup(Node node) throws IOException {
         node.partition.maintenance().clean();
-        List<ByteBuffer> kept = new ArrayList<>();
-        for (Path path : node.disk.list(node.partition.log().directory())) {
-            if (SegmentFiles.isCutFile(path)) {
-                kept.add(node.content(path));
-            }
-        }
-        return kept;
+        return node.savedFiles();
     }
 
     @ParameterizedTest

@@ -211,6 +211,14 @@ public final class Tiering implements Feature, RemoteTier {
     }
 
     @Override
+    public int epochAt(TopicIdPartition partition, RemoteLog remote, long offset)
+            throws IOException {
+        RunningTier tier = running();
+        WholeLog stored = new WholeLog(tier.objects, tier.index, tier.context.memory(), partition);
+        return tier.restarts.call(() -> stored.epochAt(remote, offset));
+    }
+
+    @Override
     public ByteBuffer producers(TopicIdPartition partition, RemoteLog remote) throws IOException {
         RunningTier tier = running();
         return tier.restarts.call(

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.replication.PartitionView;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
+import io.mlog.storage.remote.CorruptObjectException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,6 +148,31 @@ class RemoteReadsTest {
         log.storeIsDown = false;
         log.pass(5000);
         assertThatCode(restart).doesNotThrowAnyException();
+    }
+
+    @Test
+    void theLeaderEpochOfAnOffsetComesFromItsIntactBatch() throws IOException {
+        try (TieredPartition log = new TieredPartition(Map.of())) {
+            TopicIdPartition id = new TopicIdPartition(TieredPartition.TOPIC, 0);
+            for (int epoch = 1; epoch <= 20; epoch++) {
+                log.produce(200_000);
+                log.produce(200_000);
+                log.apply(new CommitRemote(List.of(new RemoteChange.Rebuilt(id, epoch - 1))));
+                log.partition.apply(
+                        new PartitionView(
+                                1, epoch, epoch, List.of(1), List.of(1), 1, Map.of(1, 10L)));
+            }
+            log.pass(3 * TieredPartition.UPLOAD_MS);
+
+            for (int offset = 0; offset < 40; offset++) {
+                assertThat(log.tiering.epochAt(id, log.remote(), offset)).isEqualTo(offset / 2);
+            }
+            for (Path data : log.objects(".data")) {
+                log.files.flipBit(data, 15, 0);
+            }
+            assertThatThrownBy(() -> log.tiering.epochAt(id, log.remote(), 0))
+                    .isInstanceOf(CorruptObjectException.class);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.mlog.tiering.read;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.records.BatchHeader;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.WorkMemory;
 import io.mlog.storage.remote.Extent;
@@ -11,7 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** Downloads a whole remote log chunk by chunk, past the cache. One use; blocks. */
+/** Downloads a remote log chunk by chunk, past the cache. One use; blocks. */
 public final class WholeLog {
     private static final long MEMORY_WAIT_MS = 20_000;
 
@@ -57,6 +58,28 @@ public final class WholeLog {
                             }
                             return null;
                         });
+    }
+
+    /** The leader epoch of the batch that contains {@code offset}. Downloads only its chunk. */
+    public int epochAt(RemoteLog log, long offset) throws IOException {
+        Extent object = index.objectOf(partition, log, offset);
+        Footer.Chunk chunk =
+                index.footer(partition, object).chunks().stream()
+                        .filter(each -> each.end() > offset)
+                        .findFirst()
+                        .orElseThrow();
+        int[] epoch = {-1};
+        download(
+                object,
+                chunk,
+                batches -> {
+                    for (int at = 0;
+                            at < batches.limit() && BatchHeader.baseOffset(batches, at) <= offset;
+                            at += BatchHeader.sizeBytes(batches, at)) {
+                        epoch[0] = BatchHeader.leaderEpoch(batches, at);
+                    }
+                });
+        return epoch[0];
     }
 
     private void download(Extent object, Footer.Chunk chunk, Consumer<ByteBuffer> sink)

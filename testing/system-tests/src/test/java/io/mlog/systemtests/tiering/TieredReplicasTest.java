@@ -188,6 +188,37 @@ class TieredReplicasTest {
         }
     }
 
+    @Test
+    void formerLeaderSavesTheRecordsThatAnUncleanElectionLost() throws Exception {
+        TieredTopic topic =
+                TieredTopic.create(
+                        cluster.admin,
+                        "diverged",
+                        List.of(2, 3),
+                        Map.of(
+                                UNCLEAN,
+                                "true",
+                                "min.insync.replicas",
+                                "1",
+                                "remote.storage.enable",
+                                "false"));
+        Numbered.write(cluster.addresses(), topic, 100);
+        topic.awaitInSync(2);
+        cluster.broker(3).kill9();
+        Numbered.write(cluster.addresses(), topic, 30);
+        cluster.broker(2).stop();
+        cluster.broker(3).start();
+        topic.set(Map.of("remote.storage.enable", "true"));
+        topic.awaitOnlyRemote(Numbered.write(cluster.addresses(), topic, 300));
+
+        cluster.broker(2).start();
+        topic.awaitInSync(2);
+
+        assertThat(BrokerMetrics.of(cluster.broker(2), "mlog_lost_records")).isEqualTo(30);
+        assertThat(cluster.broker(2).dataDir().resolve("diverged-0/00000000000000000100-cut-1.log"))
+                .isNotEmptyFile();
+    }
+
     /** After a leader change, a consumer checks its position against the end of its last epoch. */
     @Test
     void consumerInAnOldLeaderEpochContinuesOnANewReplica() throws Exception {
