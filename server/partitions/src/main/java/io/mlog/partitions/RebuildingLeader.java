@@ -10,6 +10,7 @@ import io.mlog.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,9 @@ final class RebuildingLeader implements Role {
 
     /** Where the local tail is to be saved from, once the remote tail is saved; -1 until then. */
     private volatile long unsavedOffset = -1;
+
+    /** The backup whose first batches have replaced the log; null until then. */
+    private volatile @Nullable RemoteLog downloading;
 
     /** Ends the work of a role that was replaced. */
     private static final class Replaced extends RuntimeException {
@@ -169,7 +173,7 @@ final class RebuildingLeader implements Role {
             throw new IOException(
                     "the object with offset " + stored + " is missing from the remote store");
         }
-        if (log.logEndOffset() > log.logStartOffset()) {
+        if (log.logEndOffset() > log.logStartOffset() && !remote.equals(downloading)) {
             replica.tiered().tier().download(replica.tiered().id(), remote, _ -> requirePresent());
         }
     }
@@ -177,28 +181,37 @@ final class RebuildingLeader implements Role {
     private void download(RemoteLog remote) throws IOException {
         PartitionLog log = replica.log();
         requireIntact(remote);
-        boolean[] begun = {false};
+        // Each new beginning would leave another copy of the downloaded segments on the disk.
+        RemoteLog rest =
+                remote.equals(downloading) ? remote.startingAt(log.logEndOffset()) : remote;
         replica.tiered()
                 .tier()
                 .download(
                         replica.tiered().id(),
-                        remote,
-                        batches ->
-                                change(() -> {
-                                    if (!begun[0]) {
-                                        log.restartAt(
-                                                BatchHeader.baseOffset(batches, batches.position()),
-                                                /* keep= */ true);
-                                        begun[0] = true;
-                                    }
-                                    log.appendCopied(batches, replica.nowMs());
-                                }));
+                        rest,
+                        batches -> change(() -> append(remote, batches)));
         change(() -> {
             log.advanceLogStart(remote.start());
             log.flush();
             // The remote store has only committed records.
             replica.locked(() -> replica.highWatermark().raise(log.logEndOffset()));
         });
+    }
+
+    /** The first chunk replaces the log. A failed attempt may have appended part of a chunk. */
+    private void append(RemoteLog remote, ByteBuffer batches) {
+        PartitionLog log = replica.log();
+        int at = batches.position();
+        if (!remote.equals(downloading)) {
+            log.restartAt(BatchHeader.baseOffset(batches, at), /* keep= */ true);
+            downloading = remote;
+        }
+        while (at < batches.limit() && BatchHeader.lastOffset(batches, at) < log.logEndOffset()) {
+            at += BatchHeader.sizeBytes(batches, at);
+        }
+        if (at < batches.limit()) {
+            log.appendCopied(batches.position(at), replica.nowMs());
+        }
     }
 
     /**

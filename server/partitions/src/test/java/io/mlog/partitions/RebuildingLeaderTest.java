@@ -103,6 +103,22 @@ class RebuildingLeaderTest {
         }
     }
 
+    @Test
+    void repeatedlyFailingDownloadsLeaveNoFurtherCopies() throws IOException {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        try (Node node = electedWithoutLastRecord(tier)) {
+            tier.corruptAt = 2;
+            for (int attempt = 0; attempt < 5; attempt++) {
+                tier.intactDownloads = 1;
+                node.time.pass(1000);
+                tier.work();
+
+                assertThat(node.savedFiles()).as("the three original segments").hasSize(3);
+            }
+            assertThat(node.log()).containsExactly("0=a", "1=b", "2=c", "3=d");
+        }
+    }
+
     /** The backup has four records. The compacted log has the first three, one in each segment. */
     private static Node electedWithoutLastRecord(FakeRemoteTier tier) {
         Node node = new Node(1, new ManualTimer(), tier);
