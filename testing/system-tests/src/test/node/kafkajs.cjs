@@ -3,7 +3,7 @@
 // copy: COUNT records in transactions, as ScriptTransactions.java says
 const assert = require("node:assert");
 const fs = require("node:fs");
-const { Kafka, CompressionTypes, logLevel } = require("kafkajs");
+const { Kafka, KafkaJSConnectionError, CompressionTypes, logLevel } = require("kafkajs");
 
 const [command, addresses, topic, group, count] = process.argv.slice(2);
 const kafka = new Kafka({ clientId: "kafkajs", brokers: addresses.split(","), logLevel: logLevel.ERROR });
@@ -117,7 +117,8 @@ async function administerGroups() {
     try {
       return (await admin.listGroups()).groups.some(({ groupId }) => groupId === group);
     } catch (error) {
-      // kafkajs does not retry a listing while a restarted coordinator loads its groups.
+      // kafkajs queries every broker, and does not retry if one has just stopped or still loads its groups.
+      if (error instanceof KafkaJSConnectionError) return error.message;
       if (error.type === "GROUP_LOAD_IN_PROGRESS") return "loading";
       throw error;
     }
