@@ -101,6 +101,9 @@ final class ReplicaWatch {
                 || end < present.log().logStartOffset()) {
             return;
         }
+        if (requiredEnd() < end && broker.safeOffset(index) < end) {
+            return; // The batches that replace the truncated gap are not durable yet.
+        }
         ByteBuffer batch = bytes(present.log().read(end, 1, logEnd, true));
         long base = BatchHeader.baseOffset(batch, 0);
         partlyCommittedGap = GapBatch.is(batch, 0) && base < end ? new OffsetGap(base, end) : null;
