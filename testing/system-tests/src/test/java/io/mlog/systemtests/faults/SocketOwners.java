@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -32,58 +35,77 @@ final class SocketOwners implements ProxyPort.Callers {
     private static final Pattern SPACES = Pattern.compile(" +");
 
     /**
-     * Reading the kernel's table is slow, so one reading serves all connections that wait to be
-     * accepted. The kernel does not use a pair of ports again within this time.
+     * Reading /proc is slow, so one scan serves all connections that wait to be accepted. The
+     * kernel does not use a pair of ports again within this time.
      */
-    private static final long TABLE_VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long SCAN_VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Supplier<Map<Integer, Long>> processes;
-    private final Map<String, Long> inodes = new HashMap<>(); // guarded by this
-    private long readNanos; // guarded by this
+    private final LongSupplier nanos;
+
+    /** Read without the lock, so that a scan for one port does not stall the other ports. */
+    private volatile Scan latest = new Scan(Map.of(), 0);
+
+    /** The caller of each connection, by its {@link #key}. */
+    private record Scan(Map<String, Integer> callers, long endedNanos) {}
 
     /**
      * @param processes the process of each node that has one, at the moment
      */
     SocketOwners(Supplier<Map<Integer, Long>> processes) {
+        this(processes, System::nanoTime);
+    }
+
+    SocketOwners(Supplier<Map<Integer, Long>> processes, LongSupplier nanos) {
         this.processes = processes;
+        this.nanos = nanos;
     }
 
     @Override
     public int of(Socket accepted) throws IOException {
-        long inode = inode(accepted);
-        if (inode == 0) {
-            return GONE;
+        String key = key(accepted);
+        Scan scan = latest;
+        if (!covers(scan, key)) {
+            scan = scanFor(key);
         }
-        Path socket = Path.of("socket:[" + inode + "]");
-        for (var node : processes.get().entrySet()) {
-            if (has(node.getValue(), socket)) {
-                return node.getKey();
-            }
-        }
-        return FaultyNetwork.CLIENTS;
+        return scan.callers.getOrDefault(key, GONE);
     }
 
-    /** The inode of the caller's socket; 0 when it has none. */
-    private synchronized long inode(Socket accepted) throws IOException {
+    private boolean covers(Scan scan, String key) {
+        return scan.callers.containsKey(key)
+                && nanos.getAsLong() - scan.endedNanos <= SCAN_VALID_NANOS;
+    }
+
+    private static String key(Socket accepted) {
         // The proxy connects to the same port at another address, possibly from the same port.
         int address =
                 ByteBuffer.wrap(accepted.getLocalAddress().getAddress())
                         .order(ByteOrder.nativeOrder())
                         .getInt();
-        String key =
-                ":%04X %08X:%04X".formatted(accepted.getPort(), address, accepted.getLocalPort());
-        if (System.nanoTime() - readNanos > TABLE_VALID_NANOS || !inodes.containsKey(key)) {
-            inodes.clear();
-            read("tcp6");
-            if (!inodes.containsKey(key)) {
-                read("tcp");
-            }
-            readNanos = System.nanoTime();
-        }
-        return inodes.getOrDefault(key, 0L);
+        return ":%04X %08X:%04X".formatted(accepted.getPort(), address, accepted.getLocalPort());
     }
 
-    private void read(String table) throws IOException {
+    private synchronized Scan scanFor(String key) throws IOException {
+        if (covers(latest, key)) {
+            return latest;
+        }
+        Map<String, Long> inodes = new HashMap<>();
+        read("tcp6", inodes);
+        if (!inodes.containsKey(key)) {
+            read("tcp", inodes);
+        }
+        Map<String, Integer> owners = new HashMap<>();
+        processes.get().forEach((node, pid) -> addOpenFiles(pid, node, owners));
+        Map<String, Integer> callers = new HashMap<>();
+        inodes.forEach((connection, inode) -> {
+            int owner = owners.getOrDefault("socket:[" + inode + "]", FaultyNetwork.CLIENTS);
+            callers.put(connection, inode == 0 ? GONE : owner);
+        });
+        latest = new Scan(callers, nanos.getAsLong());
+        return latest;
+    }
+
+    private static void read(String table, Map<String, Long> inodes) throws IOException {
         List<String> lines = Files.readAllLines(PROC.resolve("net").resolve(table));
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = SPACES.split(line.strip(), INODE + 2);
@@ -106,25 +128,22 @@ final class SocketOwners implements ProxyPort.Callers {
         return address.substring(address.indexOf(':') - 2 * Integer.BYTES);
     }
 
-    private static boolean has(long pid, Path socket) {
+    private static void addOpenFiles(long pid, int node, Map<String, Integer> owners) {
         Path descriptors = PROC.resolve(Long.toString(pid)).resolve("fd");
         try (DirectoryStream<Path> files = Files.newDirectoryStream(descriptors)) {
             for (Path file : files) {
-                if (is(file, socket)) {
-                    return true;
-                }
+                target(file).ifPresent(name -> owners.put(name, node));
             }
-            return false;
-        } catch (IOException e) {
-            return false; // the process has ended
+        } catch (IOException | DirectoryIteratorException e) {
+            // The process has ended.
         }
     }
 
-    private static boolean is(Path descriptor, Path socket) {
+    private static Optional<String> target(Path descriptor) {
         try {
-            return Files.readSymbolicLink(descriptor).equals(socket);
+            return Optional.of(Files.readSymbolicLink(descriptor).toString());
         } catch (IOException e) {
-            return false; // closed meanwhile
+            return Optional.empty(); // closed meanwhile
         }
     }
 }
