@@ -22,7 +22,10 @@ public final class NodeModules {
     private static final Path SOURCES =
             Checkout.root().resolve("testing/system-tests/src/test/node");
     private static final Path FOLDER = Checkout.root().resolve("testing/system-tests/target/node");
-    private static final Duration INSTALL_LIMIT = Duration.ofMinutes(2);
+
+    /** The installation shares the CPU with the brokers and clients of running tests. */
+    private static final Duration INSTALL_LIMIT = Duration.ofMinutes(8);
+
     private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
 
     private NodeModules() {}
