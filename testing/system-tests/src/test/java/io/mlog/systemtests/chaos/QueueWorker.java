@@ -2,6 +2,7 @@ package io.mlog.systemtests.chaos;
 
 import io.mlog.systemtests.harness.ClientTap;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.ShareAcknowledgements;
 import io.mlog.systemtests.history.QueueHistory;
 import java.time.Duration;
 import java.util.List;
@@ -122,7 +123,7 @@ final class QueueWorker implements Callable<@Nullable Void> {
                 outlastLocks();
                 stallNanos = within(MOST_SECONDS_TO_STALL);
             }
-            records.forEach(record -> process(consumer, record));
+            ShareAcknowledgements.acknowledgeEach(consumer, records, this::process);
             if (team.clock().getAsLong() > killNanos) {
                 team.count("kills");
                 beginLastCommit(consumer);
@@ -132,17 +133,16 @@ final class QueueWorker implements Callable<@Nullable Void> {
         }
     }
 
-    private void process(
-            KafkaShareConsumer<byte[], byte[]> consumer, ConsumerRecord<byte[], byte[]> record) {
+    private AcknowledgeType process(ConsumerRecord<byte[], byte[]> record) {
         String content = QueueProducer.content(record.key(), record.value());
         team.history().polled(record.partition(), record.offset(), content);
         int percent = random.nextInt(100);
         if (percent < RELEASE_PERCENT || (record.offset() + 1) % POISON_EVERY == 0) {
-            consumer.acknowledge(record, AcknowledgeType.RELEASE);
+            return AcknowledgeType.RELEASE;
         } else if (percent < RELEASE_PERCENT + REJECT_PERCENT) {
-            consumer.acknowledge(record, AcknowledgeType.REJECT);
+            return AcknowledgeType.REJECT;
         } else {
-            consumer.acknowledge(record, AcknowledgeType.ACCEPT);
+            return AcknowledgeType.ACCEPT;
         }
     }
 

@@ -7,11 +7,15 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.KafkaClient;
+import org.apache.kafka.clients.consumer.ShareConsumer;
+import org.apache.kafka.clients.consumer.internals.events.ApplicationEventHandler;
+import org.apache.kafka.clients.consumer.internals.events.ShareFetchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,15 +61,30 @@ public final class ClientTap implements InvocationHandler {
     /** Call this before the consumer subscribes. */
     public static ClientTap install(Closeable consumer, Observer traffic)
             throws ReflectiveOperationException {
-        Object owner = consumer;
-        for (String name : PATH) {
-            owner = field(owner, name).get(owner);
-        }
+        Object owner = follow(consumer, PATH);
         Field field = field(owner, "client");
         ClientTap tap = new ClientTap((KafkaClient) field.get(owner), traffic);
         Class<?>[] types = {KafkaClient.class};
         field.set(owner, Proxy.newProxyInstance(KafkaClient.class.getClassLoader(), types, tap));
         return tap;
+    }
+
+    /**
+     * Makes the consumer fetch although it has buffered records. A poll has this effect if a
+     * response arrives just after the poll has found the buffer empty.
+     */
+    static void requestFetch(ShareConsumer<?, ?> consumer) throws ReflectiveOperationException {
+        Object handler = follow(consumer, List.of("delegate", "applicationEventHandler"));
+        ((ApplicationEventHandler) handler).add(new ShareFetchEvent(Map.of()));
+    }
+
+    private static Object follow(Object consumer, List<String> fields)
+            throws ReflectiveOperationException {
+        Object owner = consumer;
+        for (String name : fields) {
+            owner = field(owner, name).get(owner);
+        }
+        return owner;
     }
 
     private static Field field(Object owner, String name) throws NoSuchFieldException {

@@ -16,6 +16,7 @@ import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.ShareAcknowledgements;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,22 +113,20 @@ final class QueueStoryTest {
                         Map.of("group.id", queue.name, "share.acknowledgement.mode", "explicit"))) {
             consumer.subscribe(List.of(queue.name));
             while (!ended) {
-                for (var job : consumer.poll(Duration.ofMillis(200))) {
-                    List<String> headers = new ArrayList<>();
-                    job.headers()
-                            .forEach(each ->
-                                    headers.add(
-                                            each.key() + "=" + new String(each.value(), UTF_8)));
-                    consumer.acknowledge(
-                            job,
-                            queue.process(
-                                    new String(job.key(), UTF_8),
-                                    new String(job.value(), UTF_8),
-                                    headers));
-                }
+                ShareAcknowledgements.acknowledgeEach(
+                        consumer,
+                        consumer.poll(Duration.ofMillis(200)),
+                        job -> process(queue, job));
                 consumer.commitAsync();
             }
         }
+    }
+
+    private static AcknowledgeType process(Queue queue, ConsumerRecord<byte[], byte[]> job) {
+        List<String> headers = new ArrayList<>();
+        job.headers()
+                .forEach(each -> headers.add(each.key() + "=" + new String(each.value(), UTF_8)));
+        return queue.process(new String(job.key(), UTF_8), new String(job.value(), UTF_8), headers);
     }
 
     /** A request that fails during the failover is not repeated: the broker redelivers its job. */
