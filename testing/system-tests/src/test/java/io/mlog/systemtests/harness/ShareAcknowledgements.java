@@ -10,11 +10,11 @@ import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Explicit acknowledgements for a share consumer that must survive a leader change.
+ * Explicit acknowledgements for a share consumer that can lose its locks.
  *
- * <p>One poll of kafka-clients 4.4.0 can return a record twice, from the old and the new leader.
- * The client applies both acknowledgements to the first copy, and its next poll throws because the
- * second copy has none. A commit between the two removes the first copy.
+ * <p>After a leader change or an expired lock, one poll of kafka-clients 4.4.0 can return a record
+ * twice. The client applies both acknowledgements to the first copy, and its next poll throws
+ * because the second copy has none. A commit between the two removes the first copy.
  */
 public final class ShareAcknowledgements {
     private ShareAcknowledgements() {}

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -18,21 +18,28 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.requests.ShareFetchResponse;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(300)
 final class ShareAcknowledgementsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";
-    private static final int FIRST_LEADER = 3;
 
-    @Test
-    void aWorkerFinishesARecordThatOnePollReturnsFromTwoLeaders(@TempDir Path directory)
+    enum Cause {
+        EXPIRED_LOCK,
+        LEADER_CHANGE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWorkerFinishesARecordThatOnePollReturnsTwice(Cause cause, @TempDir Path directory)
             throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
+        try (ClusterProcesses cluster =
+                ClusterProcesses.in(directory, cause == Cause.LEADER_CHANGE ? 3 : 1)) {
             cluster.start();
             createQueue(cluster);
             try (var consumer =
@@ -49,30 +56,41 @@ final class ShareAcknowledgementsTest {
                 try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
                     producer.send(new ProducerRecord<>(TOPIC, new byte[1])).get();
                 }
-                fetches.bufferDeliveries(consumer, 1);
-                cluster.node(FIRST_LEADER).kill9();
-                fetches.bufferDeliveries(consumer, 2);
-
-                var records = consumer.poll(LIMIT);
-                assertThat(records)
-                        .as("a client that returns one copy needs no workaround")
-                        .extracting(ConsumerRecord::offset)
-                        .containsExactly(0L, 0L);
-                ShareAcknowledgements.acknowledgeEach(consumer, records, _ -> ACCEPT);
-
-                while (!consumer.commitSync().containsValue(Optional.empty())) {
-                    records = consumer.poll(LIMIT);
-                    assertThat(records).as("the unconfirmed record").hasSize(1);
-                    ShareAcknowledgements.acknowledgeEach(consumer, records, _ -> ACCEPT);
+                if (cause == Cause.LEADER_CHANGE) {
+                    int leader = cluster.leader(1, TOPIC);
+                    fetches.buffer(consumer, 1, 1);
+                    cluster.node(leader).kill9();
+                    fetches.buffer(consumer, 2, 2);
+                } else {
+                    fetches.buffer(consumer, 2, 1);
                 }
-                assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+                acceptUntilConfirmed(consumer);
             }
         }
     }
 
+    private static void acceptUntilConfirmed(ShareConsumer<byte[], byte[]> consumer) {
+        AtomicBoolean confirmed = new AtomicBoolean();
+        consumer.setAcknowledgementCommitCallback(
+                (_, error) -> confirmed.compareAndSet(false, error == null));
+        var records = consumer.poll(LIMIT);
+        assertThat(records)
+                .as("a client that returns one copy needs no workaround")
+                .hasSizeGreaterThan(1)
+                .extracting(ConsumerRecord::offset)
+                .containsOnly(0L);
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        do {
+            ShareAcknowledgements.acknowledgeEach(consumer, records, _ -> ACCEPT);
+            consumer.commitSync();
+            records = consumer.poll(Duration.ofMillis(100));
+        } while (!confirmed.get() && System.nanoTime() - deadline < 0);
+        assertThat(confirmed).as("a confirmed acknowledgement").isTrue();
+    }
+
     private static void createQueue(ClusterProcesses cluster) throws Exception {
         try (Admin admin = KafkaClients.admin(cluster.addresses())) {
-            NewTopic topic = new NewTopic(TOPIC, Map.of(0, List.of(FIRST_LEADER, 1, 2)));
+            NewTopic topic = new NewTopic(TOPIC, 1, (short) cluster.size());
             admin.createTopics(List.of(topic)).all().get();
         }
         Commands.run(
@@ -87,11 +105,11 @@ final class ShareAcknowledgementsTest {
                                 .with("--set", "share.auto.offset.reset=earliest")
                                 .with("--set", "share.record.lock.duration.ms=3s"))
                 .ok();
-        cluster.awaitInSync(1, TOPIC, 3);
+        cluster.awaitInSync(1, TOPIC, cluster.size());
     }
 
     private static final class Fetches implements ClientTap.Observer {
-        private final Set<String> deliveringBrokers = ConcurrentHashMap.newKeySet();
+        private final List<String> deliveringBrokers = new CopyOnWriteArrayList<>();
         private volatile boolean answered;
 
         @Override
@@ -106,13 +124,14 @@ final class ShareAcknowledgementsTest {
             }
         }
 
-        void bufferDeliveries(ShareConsumer<?, ?> consumer, int brokers) {
+        void buffer(ShareConsumer<?, ?> consumer, int deliveries, int brokers) {
             Await.until(
                     LIMIT,
-                    "a delivery from " + brokers + " brokers",
+                    deliveries + " deliveries from " + brokers + " brokers",
                     () -> {
                         ClientTap.requestFetch(consumer);
-                        return deliveringBrokers.size() == brokers;
+                        return deliveringBrokers.size() >= deliveries
+                                && Set.copyOf(deliveringBrokers).size() >= brokers;
                     });
         }
     }
