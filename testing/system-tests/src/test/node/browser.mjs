@@ -21,13 +21,14 @@ let faults = [];
 page.on('pageerror', error => faults.push(error.stack));
 page.on('console', message => /Content Security Policy/.test(message.text()) && faults.push(message.text()));
 
-/** Opens an address without the cookies, stored preferences and window settings of earlier visits. */
+/** Opens an address without the cookies, stored preferences, window settings and pointer position of earlier visits. */
 async function visit(address) {
   await page.goto('about:blank');
   await context.clearCookies();
   await devTools.send('Storage.clearDataForOrigin', { origin: new URL(address).origin, storageTypes: 'local_storage' });
   await page.setViewportSize(viewport);
   await page.emulateMedia({ colorScheme: 'light' });
+  await scenes.pointAway(page);
   faults = [];
   await page.goto(address);
 }
@@ -40,7 +41,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     console.error('outcome: ok');
   } catch (failure) {
     const shown = await page.evaluate(() => document.body.innerText.slice(0, 1500)).catch(() => '');
-    console.error(`outcome: ${failure.stack}\n${faults}\nThe page: ${shown}`.replaceAll('\n', '\t'));
+    console.error(`outcome: ${failure.stack}\n${faults}\nThe page ${page.url()}: ${shown}`.replaceAll('\n', '\t'));
   }
 }
 await browser.close();

@@ -70,7 +70,27 @@ export async function pickFirstBar(page) {
 export const seeMatch = (page, pattern) => see(page, new RegExp(pattern));
 export const pressMatch = (page, pattern) => press(page, new RegExp(pattern));
 export const seeAlert = page => page.getByRole('alert').first().waitFor();
-export const sortBy = (page, table, name) => page.getByRole('table', { name: table, exact: true }).getByRole('button', { name, exact: true }).click();
+
+const tableNamed = (page, name) => page.getByRole('table', { name, exact: true });
+const sortButton = (page, table, name) => tableNamed(page, table).getByRole('button', { name, exact: true });
+export const sortBy = (page, table, name) => sortButton(page, table, name).click();
+export const sortByKeyboard = (page, table, name) => sortButton(page, table, name).press('Enter');
+export const pointAtRows = (page, table) => tableNamed(page, table).locator('tbody tr').first().hover();
+export const pointAway = page => page.mouse.move(0, 0);
+
+/** Clicks a column heading, and moves the pointer to the rows before the broker has sorted them. */
+export async function sortAndPointAtRows(page, table, name) {
+  let release;
+  const released = new Promise(done => { release = done; });
+  await page.route(/[?&]sort=/, route => released.then(() => route.continue()));
+  try {
+    await sortBy(page, table, name);
+    await pointAtRows(page, table);
+  } finally {
+    release();
+    await page.unrouteAll({ behavior: 'wait' });
+  }
+}
 
 /** The runbook shows this entry at the top of the window, and has no Markdown left in its text. */
 export async function runbookShows(page, cause) {

@@ -239,8 +239,9 @@ final class TopicPagesTest {
                 .play("firstRows", "Topics", "sort-b", "sort-a", "sort-c")
                 .accessible();
         browser.press("Partitions").play("firstRows", "Topics", "sort-a", "sort-c", "sort-b");
+        // A click would miss if a finding about the new topic moved the table at that moment.
         browser.open("/topics/sort-b/partitions")
-                .press("High watermark")
+                .play("sortByKeyboard", "Partitions", "High watermark")
                 .play("firstRows", "Partitions", "207", "0", "1");
         browser.open("/brokers")
                 .play("sortBy", "Brokers", "Broker")
@@ -248,6 +249,47 @@ final class TopicPagesTest {
                 .play("sortBy", "Brokers", "Broker")
                 .play("firstRows", "Brokers", "node-3", "node-2");
         admin.deleteTopic("sort-b");
+    }
+
+    @Test
+    void rowsUnderThePointerFollowANewSortOrderButNotARefresh() throws Exception {
+        admin.createTopic("hover-a", 1, 1, Map.of());
+        admin.createTopic("hover-b", 1, 1, Map.of());
+        admin.produce(new TopicPartition("hover-b", 0), NewRecord.of("x"));
+
+        Browser browser =
+                console.asAdministrator("/topics?like=hover-")
+                        .see("Create topic…")
+                        .play("seeRow", "hover-b healthy 1 ")
+                        .play("sortAndPointAtRows", "Topics", "Records")
+                        .play("firstRows", "Topics", "hover-b", "hover-a");
+
+        admin.produce(new TopicPartition("hover-a", 0), NewRecord.of("x"));
+        admin.produce(new TopicPartition("hover-a", 0), NewRecord.of("y"));
+        browser.play("seeRow", "hover-a healthy 2 ")
+                .play("firstRows", "Topics", "hover-b", "hover-a")
+                .play("pointAway")
+                .play("firstRows", "Topics", "hover-a", "hover-b");
+    }
+
+    @Test
+    void rowsUnderThePointerAreSortedAfterAChangeOfTheFilter() throws Exception {
+        admin.createTopic("filter-a", 1, 1, Map.of());
+        admin.createTopic("filter-b", 1, 1, Map.of());
+
+        console.asAdministrator("/topics?like=filter-b")
+                .play("pointAtRows", "Topics")
+                .fill("Filter by name", "filter-")
+                .play("firstRows", "Topics", "filter-a", "filter-b");
+    }
+
+    @Test
+    void rowsUnderThePointerCanBeSortedWithTheKeyboard() throws Exception {
+        console.asAdministrator("/brokers")
+                .play("pointAtRows", "Brokers")
+                .play("sortByKeyboard", "Brokers", "Broker")
+                .play("sortByKeyboard", "Brokers", "Broker")
+                .play("firstRows", "Brokers", "node-3", "node-2", "node-1");
     }
 
     @Test

@@ -52,27 +52,31 @@ export function useChanges() {
   return changes;
 }
 
-/** `{data, problem}` of a question that is repeated, a dear one less often. Data outlives a broker, not a refusal. */
+/**
+ * Repeats a request, less often if it is slow. Returns `{data, source, problem}`, where `source` is the URL that returned the data.
+ * The data is kept if the broker fails, but not if it rejects the request.
+ */
 export function useAnswer(name, parameters, { everyMs = REFRESH_MS, once = false } = {}) {
   const [state, setState] = useState({});
+  const source = url(`/api/${name}`, parameters);
   useEffect(() => {
     const stop = new AbortController();
     (async () => {
       while (!stop.signal.aborted) {
         const began = performance.now();
         try {
-          setState({ data: await ask(name, parameters, { signal: stop.signal }) });
+          setState({ data: await ask(name, parameters, { signal: stop.signal }), source });
           if (once) return;
           await pause(Math.max(everyMs, Math.min(10_000, 3 * (performance.now() - began))));
         } catch (problem) {
           if (stop.signal.aborted) return;
-          setState(({ data }) => ({ data: problem.status < 500 ? undefined : data, problem }));
+          setState(before => (problem.status < 500 ? { problem } : { ...before, problem }));
           if (problem.status === 403) return; // each refusal is a line of the audit log
           await pause(REFRESH_MS);
         }
       }
     })();
     return () => stop.abort();
-  }, [url(name, parameters), useChanges()]);
+  }, [source, useChanges()]);
   return state;
 }

@@ -1,5 +1,5 @@
 // What several pages show.
-import { html, useContext, useEffect, Visitor } from './ui.js';
+import { DataSource, html, useContext, useEffect, Visitor } from './ui.js';
 import { go, here, parameters } from './address.js';
 import { Copy } from './copy.js';
 import { duration, number } from './format.js';
@@ -26,9 +26,9 @@ export function ClusterName({ of: cluster }) {
 export const Problem = ({ of }) => of && html`<p class="finding problem" role="alert">${of.message}</p>`;
 
 /** Shows an answer of `useAnswer` by the function inside. */
-export const Answered = ({ answer: { data, problem }, children: show }) => html`
+export const Answered = ({ answer: { data, source, problem }, children: show }) => html`
   <${Problem} of=${problem && data ? { message: `${problem.message}. The data below may be out of date.` } : problem} />
-  ${data ? show(data) : !problem && html`<p class="quiet loading">Loading…</p>`}`;
+  ${data ? html`<${DataSource.Provider} value=${source}>${show(data)}<//>` : !problem && html`<p class="quiet loading">Loading…</p>`}`;
 
 export const Field = ({ label, ...input }) =>
   html`<label><span>${label}</span><input autocomplete="off" autocapitalize="off" ...${input} /></label>`;

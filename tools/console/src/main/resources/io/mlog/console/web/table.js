@@ -1,5 +1,5 @@
 // Tables that sort by column, and the pages of a long list.
-import { html, useRef, useState } from './ui.js';
+import { DataSource, html, useContext, useRef, useState } from './ui.js';
 import { go, here, parameters } from './address.js';
 import { number } from './format.js';
 
@@ -30,13 +30,17 @@ function useSort(paged) {
   return paged ? [parameters().sort ?? '', next => go(here({ sort: next, skip: '' }), { replace: true })] : [sort, setSort];
 }
 
-/** Rows do not change places while the pointer is over them. */
-function useHeldOrder(rows, id) {
+/** A refresh does not reorder the rows while the pointer is over them. Another sort order, filter or page does. */
+function useHeldOrder(rows, id, sort) {
+  // The broker's rows arrive later than the change of the sort order or filter that requested them.
+  const view = `${useContext(DataSource)} ${sort}`;
   const held = useRef();
-  const place = row => held.current.get(id(row)) ?? held.current.size;
+  const hold = order => { held.current = { view, places: new Map(order.map((row, at) => [id(row), at])) }; };
+  if (held.current && held.current.view !== view) hold(rows);
+  const place = row => held.current.places.get(id(row)) ?? held.current.places.size;
   const shown = held.current ? rows.toSorted((a, b) => place(a) - place(b)) : rows;
   return [shown, id && {
-    onPointerEnter: ({ pointerType }) => { if (pointerType === 'mouse') held.current = new Map(shown.map((row, at) => [id(row), at])); },
+    onPointerEnter: ({ pointerType }) => { if (pointerType === 'mouse') hold(shown); },
     onPointerLeave: () => { held.current = undefined; },
   }];
 }
@@ -63,7 +67,7 @@ export function Table({ label, columns, rows, id, paged }) {
     return paged ? typeof key === 'string' && key : heading;
   };
   const column = !paged && columns.find(each => nameOf(each) === sort.replace(/^-/, ''));
-  const [shown, holding] = useHeldOrder(column ? sorted(rows, column, sort.startsWith('-')) : rows, id);
+  const [shown, holding] = useHeldOrder(column ? sorted(rows, column, sort.startsWith('-')) : rows, id, sort);
   return html`
     <table aria-label=${label}>
       <thead><tr>${columns.map(each => html`<${Heading} column=${each} name=${nameOf(each)} sort=${sort} onSort=${setSort} />`)}</tr></thead>

@@ -8,3 +8,6 @@ export const html = htm.bind(h);
 
 /** The user, whether commands are offered, and the `cluster` with its ID and name. */
 export const Visitor = createContext({});
+
+/** The URL of the request that returned the displayed data. */
+export const DataSource = createContext('');
