@@ -45,6 +45,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable Runnable uncountUser;
 
     private long startedNanos;
+    private long readingSinceNanos;
     private long lastByteNanos;
     private long lastSentNanos;
     private long lastProgress = NOTHING_TO_SEND;
@@ -237,6 +238,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         LOG.debug("connection from {} opened", channel.remoteAddress());
         startedNanos = context.nanoTime().getAsLong();
+        readingSinceNanos = startedNanos;
         lastByteNanos = startedNanos;
         lastSentNanos = startedNanos;
         scheduleCheck(checkEveryMs());
@@ -286,6 +288,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** The time in which the broker did not read must not count as the client's silence. */
+    void readingResumes() {
+        readingSinceNanos = context.nanoTime().getAsLong();
+        lastByteNanos = readingSinceNanos;
+    }
+
     private long checkEveryMs() {
         ConnectionLimits limits = context.limits();
         long shortest =
@@ -322,11 +330,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             closeFor(
                     CloseReason.NOT_READING,
                     "reads too slowly while the memory for unread responses is low (MLOG_HEAP)");
-        } else if (owesRequest() && elapsedMs(startedNanos, now) >= limits.firstFrameMs()) {
+        } else if (owesRequest() && elapsedMs(readingSinceNanos, now) >= limits.firstFrameMs()) {
             closeFor(
                     CloseReason.NO_REQUEST,
                     "did not send a complete request within "
-                            + elapsedMs(startedNanos, now)
+                            + elapsedMs(readingSinceNanos, now)
                             + " ms");
         } else if (phase.owesLogin() && elapsedMs(startedNanos, now) >= limits.firstFrameMs()) {
             closeFor(

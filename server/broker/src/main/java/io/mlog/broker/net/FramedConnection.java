@@ -365,6 +365,9 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
             taking = false;
         }
         if (!closed) {
+            if (starved && !channel.config().isAutoRead()) {
+                connection.readingResumes();
+            }
             channel.config().setAutoRead(starved);
         }
     }

@@ -7,6 +7,8 @@ import io.mlog.broker.net.ManualClockConnections.Line;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a connection does as time passes, and at its end. */
 @ExtendWith(Leaks.class)
@@ -122,6 +124,31 @@ class ConnectionTest {
             connections.resume();
 
             assertThat(line.answers()).isEqualTo("early");
+        }
+    }
+
+    /** The broker also stops reading while a request waits for memory. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100_000})
+    void timeInWhichTheBrokerDoesNotReadIsNotTheClientsSilence(int sentBytes) {
+        String text = "x".repeat(200_000);
+        byte[] frame = Peer.framed(FakeServices.kafkaRequest(text));
+        try (ManualClockConnections connections = ManualClockConnections.starting(ONE_SECOND)) {
+            Line line = connections.connect();
+            Line stalled = connections.connect();
+            line.send(Arrays.copyOf(frame, sentBytes));
+            stalled.send(Arrays.copyOf(frame, sentBytes));
+            connections.pass(3_000);
+            connections.becomeReady();
+            connections.resume();
+
+            connections.pass(LOOK_MS);
+
+            assertThat(line.isOpen()).isTrue();
+            line.send(Arrays.copyOfRange(frame, sentBytes, frame.length));
+            assertThat(line.answers()).isEqualTo(text);
+            passOneSecond(connections);
+            assertThat(stalled.isOpen()).isFalse();
         }
     }
 
