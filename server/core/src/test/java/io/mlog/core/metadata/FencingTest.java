@@ -2,6 +2,7 @@ package io.mlog.core.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.mlog.core.metadata.command.MetadataCommand.FenceBroker;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.UnfenceBroker;
@@ -12,6 +13,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -337,22 +339,28 @@ class FencingTest {
 
     @Test
     void fencingABrokerOfAThousandPartitionsIsCheap() {
+        // Allocation measures the work without a clock. Quadratic work would grow a hundredfold.
+        assertThat(bytesToFenceABrokerOf(1000)).isLessThan(20 * bytesToFenceABrokerOf(100));
+    }
+
+    private static long bytesToFenceABrokerOf(int partitions) {
         Commands cluster = Commands.clusterOf(3);
-        for (int i = 0; i < 1000; i++) {
+        for (int i = 0; i < partitions; i++) {
             cluster.done(cluster.topic("topic-" + i, 1, 3));
         }
         FenceBroker command = new FenceBroker(1, cluster.boot(1));
-        long best = Long.MAX_VALUE;
-        for (int round = 0; round < 20; round++) {
-            long start = System.nanoTime();
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < 3; round++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
             MetadataMachine.preview(cluster.image(), command);
-            best = Math.min(best, System.nanoTime() - start);
+            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
         }
-        assertThat(best).as("ns, the best of 20 rounds").isLessThan(50_000_000L);
         cluster.done(command);
         assertThat(cluster.image().topicsInOrder())
                 .allSatisfy(topic ->
                         assertThat(topic.partitions().getFirst().isr())
                                 .containsExactlyInAnyOrder(2, 3));
+        return least;
     }
 }
