@@ -1,5 +1,9 @@
 package io.mlog.systemtests.architecture;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.FindingCause;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RpcResponse;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -11,6 +15,7 @@ import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -27,10 +32,14 @@ import org.jspecify.annotations.Nullable;
  * TYPE
  * TYPE is SUPERTYPE
  * TYPE can be extended with ABSTRACT METHODS
+ * TYPE has the components (COMPONENTS)
+ * TYPE is one of {CONSTANTS OR SUBTYPES}
  * TYPE: MEMBER
  * </pre>
  *
  * <p>A member counts for each type that has it, declared or inherited: it may move to a supertype.
+ * Record patterns rely on all components of a record, and exhaustive switches on all alternatives
+ * of an enum or sealed type, so these are each in one line.
  */
 final class PublicApi {
     private static final String OURS = "io.mlog.";
@@ -59,6 +68,10 @@ final class PublicApi {
                     | RecordLine:.*\\s(readFromAnyTool|OUTPUT_FIELDS))
                     """,
                     Pattern.COMMENTS);
+
+    /** The manual tells users that these grow, and that a switch needs a default branch. */
+    static final Set<Class<?>> OPEN_SETS =
+            Set.of(ErrorCode.class, FindingCause.class, RpcRequest.class, RpcResponse.class);
 
     private final SortedSet<String> lines = new TreeSet<>();
 
@@ -98,6 +111,12 @@ final class PublicApi {
         if (canBeExtended(type)) {
             lines.add(type.getName() + " can be extended with " + abstractMethods(type));
         }
+        if (type.isRecord()) {
+            lines.add(type.getName() + " has the components " + components(type));
+        }
+        if ((type.isEnum() || type.isSealed()) && !OPEN_SETS.contains(type)) {
+            lines.add(type.getName() + " is one of " + alternatives(type));
+        }
         Stream.of(type.getFields()).filter(PublicApi::isOurs).forEach(field -> add(type, field));
         Stream.of(type.getMethods())
                 .filter(PublicApi::isOurs)
@@ -106,6 +125,22 @@ final class PublicApi {
         if (!Modifier.isAbstract(type.getModifiers())) {
             Stream.of(type.getConstructors()).forEach(constructor -> add(type, constructor));
         }
+    }
+
+    private static String components(Class<?> type) {
+        return Stream.of(type.getRecordComponents())
+                .map(part -> part.getGenericType().getTypeName() + " " + part.getName())
+                .collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    private static String alternatives(Class<?> type) {
+        Stream<String> names =
+                type.isEnum()
+                        ? Stream.of(type.getFields())
+                                .filter(Field::isEnumConstant)
+                                .map(Field::getName)
+                        : Stream.of(type.getPermittedSubclasses()).map(Class::getName);
+        return names.sorted().collect(Collectors.joining(", ", "{", "}"));
     }
 
     private static boolean isReachable(Class<?> type) {
