@@ -90,6 +90,7 @@ public final class BrokerServer implements AutoCloseable {
      *     a process that is only its own, should end at once
      * @param heapBytes how much of the heap is this broker's; its memory budget is derived from it
      * @param offHeapBytes the memory that is left for network buffers
+     * @param roundSpeedup 1, except in tests: see {@link Workers#roundMs}
      */
     public record Host(
             FileStore files,
@@ -97,7 +98,8 @@ public final class BrokerServer implements AutoCloseable {
             Sockets sockets,
             Consumer<Throwable> fatal,
             long heapBytes,
-            long offHeapBytes) {
+            long offHeapBytes,
+            int roundSpeedup) {
         /** For a broker in a process whose memory outside the heap is not limited. */
         public Host(
                 FileStore files,
@@ -105,7 +107,7 @@ public final class BrokerServer implements AutoCloseable {
                 Sockets sockets,
                 Consumer<Throwable> fatal,
                 long heapBytes) {
-            this(files, cluster, sockets, fatal, heapBytes, BufferMemory.MAX_BYTES);
+            this(files, cluster, sockets, fatal, heapBytes, BufferMemory.MAX_BYTES, 1);
         }
 
         /** For a broker that has the whole heap. */
@@ -114,13 +116,7 @@ public final class BrokerServer implements AutoCloseable {
                 ClusterServices cluster,
                 Sockets sockets,
                 Consumer<Throwable> fatal) {
-            this(
-                    files,
-                    cluster,
-                    sockets,
-                    fatal,
-                    Runtime.getRuntime().maxMemory(),
-                    BufferMemory.MAX_BYTES);
+            this(files, cluster, sockets, fatal, Runtime.getRuntime().maxMemory());
         }
     }
 
@@ -134,7 +130,7 @@ public final class BrokerServer implements AutoCloseable {
         bindHost = config.network().clientAddress().host();
         Optional<GossipPort> gossip = host.cluster().gossipPort();
         BrokerPorts.prepare(config, gossip);
-        workers = undo.begun(new Workers(host.fatal()));
+        workers = undo.begun(new Workers(host.fatal(), host.roundSpeedup()));
         memory =
                 new MemoryBudget(
                         MemoryBudget.forHeap(host.heapBytes()),
@@ -251,7 +247,8 @@ public final class BrokerServer implements AutoCloseable {
                             Sockets.FASTEST,
                             BrokerServer::halt,
                             Runtime.getRuntime().maxMemory(),
-                            offHeapBytes),
+                            offHeapBytes,
+                            Integer.getInteger("mlog.roundSpeedup", 1)),
                     frontends,
                     log);
         } catch (IOException | RuntimeException e) {
@@ -283,7 +280,12 @@ public final class BrokerServer implements AutoCloseable {
         return start(config, host, Optional.empty(), Optional.empty());
     }
 
-    private static BrokerServer start(
+    /**
+     * The same, with the console and the record routes, and with log events for support bundles.
+     *
+     * @throws IOException as the other {@code start}
+     */
+    public static BrokerServer start(
             BrokerConfig config,
             Host host,
             Optional<Frontends.Factory> frontends,
@@ -303,7 +305,7 @@ public final class BrokerServer implements AutoCloseable {
         certificates.ifPresent(tls -> {
             metrics.add(tls);
             undo.begun(workers.timer("mlog-certificates"))
-                    .every(Certificates.REFRESH_MS, tls::refresh);
+                    .every(workers.roundMs(Certificates.REFRESH_MS), tls::refresh);
         });
         RunningBroker broker =
                 undo.begun(

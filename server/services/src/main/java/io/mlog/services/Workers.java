@@ -41,12 +41,30 @@ public final class Workers implements MetricSource, AutoCloseable {
     private record Named(String name, ThreadPoolExecutor executor) {}
 
     private final Consumer<Throwable> fatal;
+    private final int roundSpeedup;
     private final List<Named> all = new ArrayList<>(); // guarded by this
     private boolean closed; // guarded by this
 
     /** {@code fatal} stops the broker. */
     public Workers(Consumer<Throwable> fatal) {
+        this(fatal, 1);
+    }
+
+    /** The same, with background rounds that come {@code roundSpeedup} times as often. */
+    public Workers(Consumer<Throwable> fatal, int roundSpeedup) {
+        if (roundSpeedup < 1) {
+            throw new IllegalArgumentException("the speedup of rounds is " + roundSpeedup);
+        }
         this.fatal = fatal;
+        this.roundSpeedup = roundSpeedup;
+    }
+
+    /**
+     * The period of a background round, which tests shorten. Do not use it for a timeout: a busy
+     * test machine would exceed that.
+     */
+    public long roundMs(long normalMs) {
+        return Math.max(1, normalMs / roundSpeedup);
     }
 
     /**

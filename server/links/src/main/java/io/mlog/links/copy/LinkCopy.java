@@ -86,6 +86,7 @@ final class LinkCopy {
     }
 
     private void run() {
+        long refreshMs = context.workers().roundMs(REFRESH_MS);
         int early = 0;
         while (!closed) {
             outdated.set(false);
@@ -96,7 +97,7 @@ final class LinkCopy {
             long earlyMs = EARLY_REFRESH.delayMs(++early);
             for (long leftMs = earlyMs;
                     leftMs > 0 && !closed;
-                    leftMs = fromMs + (outdated.get() ? earlyMs : REFRESH_MS) - nowMs()) {
+                    leftMs = fromMs + (outdated.get() ? earlyMs : refreshMs) - nowMs()) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(leftMs));
             }
             early = outdated.get() ? early : 0;

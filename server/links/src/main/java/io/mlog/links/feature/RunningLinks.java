@@ -135,7 +135,7 @@ final class RunningLinks implements Feature, LinkService {
         Executor cleanup = workers.coalescing("mlog-link-cleanup", OnFailure.LOG);
         context.timer()
                 .every(
-                        SYNC_MS,
+                        workers.roundMs(SYNC_MS),
                         () -> {
                             groups.prune();
                             verification.prune();

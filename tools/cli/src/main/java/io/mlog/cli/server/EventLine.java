@@ -13,7 +13,7 @@ import java.time.format.DateTimeFormatter;
  * trace follows on the same line, its frames separated by {@code |}, so that a line is always an
  * event.
  */
-final class EventLine extends LayoutBase<ILoggingEvent> {
+public final class EventLine extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 

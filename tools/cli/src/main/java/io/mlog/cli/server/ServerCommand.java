@@ -168,8 +168,11 @@ public final class ServerCommand implements Callable<Integer> {
         return OptionalInt.empty();
     }
 
-    /** A lambda, because a constructor reference would load the class before its first use. */
-    private static Frontends.Factory frontends() {
+    /**
+     * The console and the record routes. A lambda, because a constructor reference would load the
+     * class before its first use.
+     */
+    public static Frontends.Factory frontends() {
         return broker -> new HttpFrontends(broker);
     }
 }
