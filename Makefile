@@ -18,7 +18,7 @@ SOURCES := pom.xml docs/operations/runbook.md $(wildcard $(addsuffix /*/pom.xml,
 .DELETE_ON_ERROR:
 .PHONY: help tools build dist package-files build-server build-producer build-consumer build-topic run demo local-cluster-start \
 	local-cluster-stop cluster-up cluster-down cluster-restart cluster-logs create-topic delete-topic \
-	list-topics producer-connect consumer-connect test test-system test-coverage test-one test-slow simulate chaos fuzz bench format check api docs release-check publish clean
+	list-topics producer-connect consumer-connect test test-long test-system test-coverage test-one test-changed test-slow simulate chaos fuzz bench format check api docs release-check publish clean
 
 help: ## show this list
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1: /p' Makefile | awk '{ end = index($$0, ": "); printf "%-28s%s\n", substr($$0, 1, end - 1), substr($$0, end + 2) }'
@@ -110,32 +110,38 @@ producer-connect: dist/.built ## produce each line that you type as a record; to
 consumer-connect: dist/.built ## print a topic's records, resuming from the committed offsets; topic=NAME
 	@$(call need,topic) bin/consumer connect $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' --id console $(ARGS)
 
-test: build ## run the module tests, a short simulation and a smoke test
+test: build ## run the quick module tests, a short simulation and a smoke test
 	@scripts/run-tests test -Pquick $(OPTS)
+
+test-long: tools ## run the module tests that take long
+	@scripts/run-tests --only $$(grep -rl '@Tag("long")' */*/src/test/java | cut -d/ -f1,2 | sort -u | paste -s -d , -) test -Dgroups=long $(OPTS)
 
 test-system: build ## run the tests with real processes and clients, and a longer simulation
 	@scripts/run-tests test -Psystem $(OPTS)
 
-test-one: build ## run one test class; CLASS=NAME [OPTS='MAVEN OPTIONS']
-	@$(call need,CLASS) scripts/run-tests test -Dtest='$(CLASS)' -Dsurefire.failIfNoSpecifiedTests=false -Dtest.excludedGroups= $(OPTS)
+test-one: tools ## run one test class, and build only what it needs; CLASS=NAME [OPTS='MAVEN OPTIONS']
+	@$(call need,CLASS) scripts/test-one '$(CLASS)' $(OPTS)
+
+test-changed: tools ## run the tests of the modules that your changes can affect; [SINCE=COMMIT]
+	@scripts/test-changed '$(SINCE)' $(OPTS)
 
 test-slow: build ## run the scaled tests at full size, and those that need large tools; [PART=PACKAGE|CLASS] [SCALE=0..1]
 	@scripts/test-slow $(PART)
 
 simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the number of runs, SEED=N repeats one run
-	@scripts/run-tests test -pl testing/simulation -am -Dtest=SimulationTest#freshSeedsKeepEveryPromise -Dsurefire.failIfNoSpecifiedTests=false \
+	@scripts/run-tests --only testing/simulation test -Dtest=SimulationTest#freshSeedsKeepEveryPromise -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dsimulation.seeds=$(or $(SEEDS),$(if $(SEED),1,100000)) $(if $(SEED),-Dsimulation.seed=$(SEED)) $(if $(EVENTS),-Dsimulation.events=$(EVENTS)) \
 	  -Dtest.jvm='-Xmx1g -XX:+UseParallelGC' -Dtest.timeoutSeconds=0
 
 chaos: build ## inject faults into three brokers under load; DURATION=2m RECORDS=200000 [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
-	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ChaosTest -Dmlog.scale=1 -Dsurefire.failIfNoSpecifiedTests=false \
+	@scripts/run-tests --only testing/system-tests test -Dtest=ChaosTest -Dmlog.scale=1 -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) -Dmlog.seed=$(or $(SEED),$$(date +%s)) \
 	  $(if $(RECORDS),-Dmlog.chaos.records=$(RECORDS)) $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 
 fuzz: tools ## feed mutated inputs to the parsers; DURATION=10m for each target [TARGET=Avro]
 	@scripts/fuzz $(or $(DURATION),10m) $(TARGET)
 
-test-coverage: build ## run the tests of make test and make test-system, and report the coverage of each module
+test-coverage: build ## run the tests of make test, test-long and test-system, and report the coverage of each module
 	@scripts/run-tests test -Pcoverage $(OPTS)
 	@scripts/coverage
 
@@ -143,14 +149,14 @@ bench: build ## benchmark mlog and Apache Kafka on this machine
 	@testing/benchmarks/compare.sh $(ARGS)
 
 format: tools ## format the source code
-	@$(MVN) -q spotless:apply
+	@$(MVN) -q spotless:apply -Dformat.since=$$(scripts/new-files --since 2>/dev/null || echo NONE)
 
-check: tools ## check formatting, Error Prone, NullAway, module dependencies and Java API compatibility
+check: tools ## check formatting, Error Prone, NullAway, new scripts, module dependencies and Java API compatibility
 	@scripts/check
-	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
+	@scripts/run-tests --only testing/system-tests test -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
 
 api: tools ## record additions to the public Java API, which must stay compatible from then on
-	@scripts/run-tests test -pl testing/system-tests -am -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.api.record=true
+	@scripts/run-tests --only testing/system-tests test -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.api.record=true
 
 docs: build ## regenerate the pages of the manual that come from the code
 	@scripts/run-tests test -Dtest='*PageTest,CliReferenceTest,RequestAccessTest' -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.docs.write=true

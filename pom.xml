@@ -116,6 +116,9 @@
     <!-- Which build this is: make sets it, see scripts/build-name. -->
     <mlog.build/>
 
+    <!-- The formatter skips the files that have not changed since this commit. -->
+    <format.since>NONE</format.since>
+
     <argLine/>
     <!-- Test JVMs are many and short, on few cores; a module whose tests run long sets others. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
@@ -350,9 +353,12 @@
           <environmentVariables><MLOG_CONTEXT>none</MLOG_CONTEXT></environmentVariables>
           <systemPropertyVariables>
             <mlog.root>${maven.multiModuleProjectDirectory}</mlog.root>
+            <mlog.costs>${project.build.directory}/test-costs.tsv</mlog.costs>
           </systemPropertyVariables>
           <properties>
             <configurationParameters>
+              junit.jupiter.extensions.autodetection.enabled = true
+              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = ${test.classes}
@@ -455,6 +461,7 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
+            <ratchetFrom>${format.since}</ratchetFrom>
             <java>
               <googleJavaFormat>
                 <version>2.0.0</version>
@@ -476,17 +483,37 @@
       <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
     </profile>
     <profile>
+      <!-- make test -->
+      <id>quick</id>
+      <properties><test.excludedGroups>tools,long</test.excludedGroups></properties>
+    </profile>
+    <profile>
       <!-- make test-system: only the modules that have a profile of this name run tests. -->
       <id>system</id>
       <properties><skipTests>true</skipTests></properties>
     </profile>
     <profile>
-      <!-- make check: compiles the main sources again with Error Prone and NullAway. scripts/check sets the JVM options that they need. -->
+      <!-- scripts/run-tests with a list of modules: the modules that these depend on neither compile nor run their tests.
+           The script creates the path of each listed module below the directory mlog.selected. -->
+      <id>not-selected</id>
+      <activation>
+        <property><name>mlog.selected</name></property>
+        <file><missing>${mlog.selected}/${basedir}</missing></file>
+      </activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+    </profile>
+    <profile>
+      <!-- make check: compiles the main sources again with Error Prone and NullAway, and the new tests with Error Prone.
+           scripts/check sets the JVM options that they need, and names the new tests. -->
       <id>check</id>
       <properties>
         <!-- Nothing is run, so neither the broker of mlog-test nor the jars of the client tests are needed. -->
         <exec.skip>true</exec.skip>
         <mdep.skip>true</mdep.skip>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
+        <!-- The new test files, as patterns for Maven and as a regular expression. -->
+        <check.testFiles>none</check.testFiles>
+        <check.testPaths>none</check.testPaths>
       </properties>
       <build>
         <directory>${project.basedir}/target/check</directory>
@@ -499,7 +526,6 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineFormatString:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -514,6 +540,27 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone} -XepExcludedPaths:.*/target/.* -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- The compiler reads the older test files that these use, but Error Prone skips them. -->
+                <id>default-testCompile</id>
+                <configuration>
+                  <testIncludes>${check.testFiles}</testIncludes>
+                  <implicit>none</implicit>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone} -XepExcludedPaths:(?!.*/(${check.testPaths})$).* -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -42,6 +42,11 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <resources>
@@ -125,7 +130,10 @@
     <profile>
       <!-- These tests take long, so they are part of make test-system. -->
       <id>quick</id>
-      <properties><skipTests>true</skipTests></properties>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <exec.skip>true</exec.skip>
+      </properties>
     </profile>
     <profile>
       <id>system</id>

@@ -16,4 +16,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

@@ -36,5 +36,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

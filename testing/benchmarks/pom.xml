@@ -15,5 +15,10 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

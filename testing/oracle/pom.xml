@@ -122,7 +122,7 @@
     <profile>
       <!-- These tests take long, so they are part of make test-system. -->
       <id>quick</id>
-      <properties><skipTests>true</skipTests></properties>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
     </profile>
     <profile>
       <id>system</id>

@@ -9,9 +9,19 @@
   </parent>
   <artifactId>mlog-scale</artifactId>
   <name>mlog scale</name>
-  <description>The counts, durations and seeds of tests, the interface of fuzz targets, and the check of generated pages; has no dependency, so that every module can use it</description>
+  <description>The counts, durations and seeds of tests, the interface of fuzz targets, the check of generated pages, and the report of test costs; depends on no other module, so that every module can use it</description>
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
   <!-- Test code that is built as an ordinary jar: Maven cannot resolve a test-jar when it skips the tests. -->
   <build>
     <sourceDirectory>src/testFixtures/java</sourceDirectory>
+    <resources>
+      <resource><directory>src/testFixtures/resources</directory></resource>
+    </resources>
   </build>
 </project>

@@ -17,7 +17,7 @@
     <test.classesPerCpu>1.5</test.classesPerCpu>
     <test.executor>worker_thread_pool</test.executor>
     <test.methodTimeout>300 s</test.methodTimeout>
-    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</test.jvm>
+    <test.jvm>-Xms1g -Xmx4g -Xmn256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -Dio.netty.jfr.enabled=false</test.jvm>
     <!-- It has tests only, so there is no jar. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -116,6 +116,11 @@
     <profile>
       <!-- make test -->
       <id>quick</id>
+      <properties><groups>smoke</groups></properties>
+    </profile>
+    <profile>
+      <!-- make test-changed -->
+      <id>smoke</id>
       <properties><groups>smoke</groups></properties>
     </profile>
     <profile>

@@ -10,4 +10,11 @@
   <artifactId>mlog-codegen</artifactId>
   <name>mlog codegen</name>
   <description>The annotation processor that generates the JSON codecs; used only by the build</description>
+  <dependencies>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

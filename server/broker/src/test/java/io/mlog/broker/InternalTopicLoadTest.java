@@ -33,6 +33,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Timeout;
  * The brokers run in this process, on disks in memory.
  */
 @Timeout(300)
+@Tag("long")
 final class InternalTopicLoadTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final List<StoredNumber> FEATURES = List.of(StoredNumber.values());

@@ -8,10 +8,12 @@ import io.mlog.formats.json.JsonSchema;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** Each case reads 18 MB of field names, none of which occurs twice. */
+@Tag("long")
 final class RetainedNamesTest {
     @Test
     void requestBodiesLeaveNoNames() throws Throwable {

@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Kafka's own hash tables need cubic time for. Whatever it holds, a request is dealt with in
  * passing.
  */
+@Tag("long")
 final class ManyElementsTest {
     private static final int MAX = KafkaLimits.DEFAULTS.maxElements();
 

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** R14 on real logs: a leader that is behind the remote store stops or crashes in its rebuild. */
+@Tag("long")
 class RebuildingLeaderTest {
     private static final long PRODUCER = 7;
     private static final int REMOTE_END = 6;

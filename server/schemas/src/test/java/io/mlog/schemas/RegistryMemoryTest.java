@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A registry whose texts, or whose index, exceed its memory. */
+@Tag("long")
 class RegistryMemoryTest extends RegistryFixture {
     @BeforeEach
     void useAShareOf100Kb() {

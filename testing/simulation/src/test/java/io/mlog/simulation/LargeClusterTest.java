@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("scaled")
 @Timeout(600)
+@Tag("long")
 class LargeClusterTest {
     private static final int BROKERS = 100;
     private static final int RACKS = 5;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 /** Each bug in {@link Mutant#ALL} is caught by its scenario, and by seeds if seeds can find it. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SAME_THREAD)
 @Tag("scaled")
+@Tag("long")
 final class MutantsTest {
     private static final int EVENTS = 1000;
 

@@ -10,9 +10,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What needs more than the API of {@code mlog-test} gives; that one's tests have the rest. */
+@Tag("long")
 class EmbeddedBrokerTest {
     private static final long MOST_BYTES = TestSettings.RESERVE_BYTES + (4L << 20);
 

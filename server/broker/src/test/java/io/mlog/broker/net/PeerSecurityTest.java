@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker as the client of a real other one, in both ways in which it connects. */
 @Timeout(300)
+@Tag("long")
 class PeerSecurityTest {
     private static final String KEY = "one-key-of-22-characters";
     private static final String OTHER_KEY = "another-key-of-22-characters";

@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ACLs as Kafka's clients meet them, and the audit lines. {@link RequestAccessTest} has each
  * request by itself.
  */
+@Tag("long")
 final class AclTest {
     @TempDir Path folder;
 

@@ -27,6 +27,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Quotas, set by Kafka's admin client, on real connections. Times are only lower bounds, which no
  * slow machine breaks.
  */
+@Tag("long")
 final class QuotaTest {
     private static final ClientQuotaEntity EVERY_CLIENT =
             new ClientQuotaEntity(Collections.singletonMap("client-id", null));

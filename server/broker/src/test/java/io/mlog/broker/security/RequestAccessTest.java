@@ -33,6 +33,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link Needs}, and then with each of them denied in turn. Also checks that every request charges
  * its memory. The rows generate the table of docs/reference/permissions.md.
  */
+@Tag("long")
 final class RequestAccessTest {
     private static final Path DOCS =
             Path.of(Objects.requireNonNull(System.getProperty("mlog.root")), "docs");

@@ -14,12 +14,14 @@ import io.mlog.core.membership.MembershipEvent.Suspected;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A real process that dies or stands still. */
 @Isolated(
         "a starting process holds copies of all sockets, so other tests cannot rebind their ports")
+@Tag("long")
 class GossipProcessTest {
     /** With 8 s until someone who is suspected has failed, and many comparisons of everything. */
     private static final GossipTiming PATIENT = new GossipTiming(500, 350, 8, 100, 500, 2_000);

@@ -18,9 +18,11 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who is not taken in, and what the operators of both nodes are told. */
+@Tag("long")
 class GossipRefusalTest {
     private static final String KEY = "one-key-of-22-characters";
     private static final AtomicInteger DESERIALISED = new AtomicInteger();

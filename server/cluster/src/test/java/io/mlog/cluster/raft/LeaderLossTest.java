@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The leader dies, stops, or is cut off. */
 @Order(1)
 @Timeout(180)
+@Tag("long")
 class LeaderLossTest {
     /** The kind of frame that hands commands to the leader. */
     private static final int SUBMIT = 5;

@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that listen before they vote, where Ratis needs our corrections. */
 @Order(1)
 @Timeout(180)
+@Tag("long")
 class ListenerTest {
     /** The kind of frame that asks for a vote. */
     private static final int REQUEST_VOTE = 1;

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node that was stopped three times in good order: two closed files, an open one, and snapshots
  * after the second life and after the third, the latter covering everything.
  */
+@Tag("long")
 class StoredLogTest {
     @TempDir static Path origin;
     @TempDir Path root;

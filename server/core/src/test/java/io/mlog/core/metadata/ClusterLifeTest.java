@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Long lives of clusters from seeds: invariants after every command, and two nodes agree. */
 @Tag("scaled")
+@Tag("long")
 class ClusterLifeTest {
     /** The seed chooses the metadata version, and CI runs each version once. */
     private static final int SEEDS = Scale.of(MetadataLevel.NEWEST, 40);

@@ -20,6 +20,7 @@ import io.mlog.formats.Limits;
 import java.util.Collections;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Without its guard, each of these inputs exhausts the stack, the heap or the CPU. */
 @Timeout(60)
+@Tag("long")
 class AvroLimitsTest {
     private static void assertRejected(String schema, String cause) {
         assertThatThrownBy(() -> parse(schema))

@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A compaction that ends at any of its changes of the disk leaves the old segments or the new. */
+@Tag("long")
 class CompactionCrashTest {
     private static final int RECORDS = 60;
     private static final List<Crash> KINDS = List.of(Crash.PROCESS, Crash.POWER, Crash.TORN);

@@ -31,6 +31,7 @@ class MakeFromScratchTest {
     static final List<String> TARGETS =
             List.of(
                     "test",
+                    "test-long",
                     "test-system",
                     "test-one",
                     "test-slow",
@@ -75,6 +76,15 @@ class MakeFromScratchTest {
     void testSystemRunsWhatTestLeavesOut() throws Exception {
         assertThat(make("test-system", FEW_TESTS).out())
                 .contains("LinesTest", " in 1 class: 0 failed");
+    }
+
+    @Test
+    @Order(2)
+    @Timeout(2_500)
+    void testLongRunsTheModuleTestsThatTestLeavesOut() throws Exception {
+        String classes = FEW_TESTS.replace("FrameTest", "FrameTest,ClusterLifeTest");
+        assertThat(make("test-long", classes).out())
+                .contains("ClusterLifeTest", " in 1 class: 0 failed");
     }
 
     @Test

@@ -69,6 +69,7 @@ class MakeTest {
         tested.addAll(DistributionTest.TARGETS);
         tested.addAll(PublishedTest.TARGETS);
         tested.addAll(ReleaseCheckTest.TARGETS);
+        tested.addAll(ContributorScriptsTest.TARGETS);
         tested.addAll(MakeFromScratchTest.TARGETS);
         assertThat(phonyTargets(makefile)).isEqualTo(tested);
     }

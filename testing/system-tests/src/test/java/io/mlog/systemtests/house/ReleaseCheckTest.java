@@ -36,7 +36,7 @@ class ReleaseCheckTest {
             END
             chmod +x .ci/*
             grep -A1 '^release-check:' "$ROOT/Makefile" >Makefile
-            echo 'test-slow simulate chaos: ; @.ci/run $(PART)$(SEEDS)$(DURATION)' >>Makefile
+            echo 'test-system test-slow simulate chaos: ; @.ci/run $(OPTS)$(PART)$(SEEDS)$(DURATION)' >>Makefile
             for test in api:power/One server:power/Two tools:systemtests/Kill testing:systemtests/Upgrade; do
               file=${test%:*}/module/src/test/java/${test#*:}Test.java
               mkdir -p "${file%/*}"
@@ -66,7 +66,10 @@ class ReleaseCheckTest {
         Ran resumed = shell("make release-check SCALE=0").ok();
 
         assertThat(String.join(" ", calls()))
-                .isEqualTo("ci power KillTest KillTest UpgradeTest " + "10000 ".repeat(10) + "1h");
+                .isEqualTo(
+                        "ci -Dmlog.processes=true power KillTest KillTest UpgradeTest "
+                                + "10000 ".repeat(10)
+                                + "1h");
         assertThat(table(resumed))
                 .contains("| upgrades | passed |", "| 100000-seeds | passed | 20 |")
                 .doesNotContain("not run", "older");

@@ -39,7 +39,7 @@ class TestSummaryTest {
             """
             cd "$1"
             mkdir scripts
-            cp "$2"/scripts/{run-tests,failed-tests.awk} scripts/
+            cp "$2"/scripts/{run-tests,failed-tests.awk,test-costs.awk} scripts/
             printf '#!/bin/sh\\n%s' "$3" >mvn
             chmod +x mvn
             PATH=$PWD:$PATH scripts/run-tests test -Dtest=LogTest &
@@ -64,6 +64,18 @@ class TestSummaryTest {
                           java.io.IOException: 100% full
                           at (Log.java:5)
                         """);
+    }
+
+    @Test
+    void theSlowestClassesAreListedWithTheirCosts(@TempDir Path folder) throws Exception {
+        String rows =
+                "io.mlog.FastTest\t0\t9.0\t1.0\t0.0\t2\t0\nio.mlog.SlowTest\t0\t60.0\t4.0\t30.0\t1\t3\n";
+        Files.writeString(folder.resolve("rows"), rows);
+
+        Ran ran = run(folder, "mkdir -p a/b/target; cp rows a/b/target/test-costs.tsv");
+
+        assertThat(ran.ok().out().replaceAll(" +", " "))
+                .contains("SlowTest 60 4 30 1 3\nFastTest 9 1 0 2 0\n", ".tsv 5 30 3 3\n");
     }
 
     @Test

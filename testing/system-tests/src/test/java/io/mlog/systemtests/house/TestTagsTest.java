@@ -22,7 +22,7 @@ class TestTagsTest {
 
     @Test
     void everyTagIsOneThatTheBuildSelects() throws IOException {
-        assertThat(classesByTag()).containsOnlyKeys("smoke", "scaled", "tools");
+        assertThat(classesByTag()).containsOnlyKeys("smoke", "long", "scaled", "tools");
     }
 
     @Test
