@@ -3,10 +3,10 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Lines;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -45,12 +45,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The administration that Kafka's own Java client does, in the versions it chooses itself. */
 class AdminTest {
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Admin admin;
 
     @BeforeAll
     static void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         broker.start();
         admin = KafkaClients.admin(broker.address());
     }

@@ -14,12 +14,12 @@ import io.mlog.protocol.AlterResources;
 import io.mlog.protocol.AlterResources.Action;
 import io.mlog.protocol.AlterResources.Change;
 import io.mlog.services.text.JsonText;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class ApplyTest {
     private static final String PASSWORD = "a-secret-password";
 
     private Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private AdminClient admin;
     private Registry registry;
 
@@ -57,7 +57,7 @@ class ApplyTest {
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
         broker =
-                BrokerProcess.in(folder.resolve("data"))
+                TestBroker.in(folder.resolve("data"))
                         .flag("--login=optional")
                         .flag("--acls=on")
                         .flag("--super-users=User:ANONYMOUS")
@@ -75,8 +75,8 @@ class ApplyTest {
 
     @Test
     void anExportHasNoSecretAndGivesAnEmptyClusterTheSameExport() throws Exception {
-        try (BrokerProcess source = BrokerProcess.in(folder.resolve("source"));
-                BrokerProcess target = BrokerProcess.in(folder.resolve("target"))) {
+        try (TestBroker source = TestBroker.in(folder.resolve("source"));
+                TestBroker target = TestBroker.in(folder.resolve("target"))) {
             source.start();
             target.start();
             String example =
@@ -106,7 +106,7 @@ class ApplyTest {
             mlog(target, "apply", "-f", owning).ok();
 
             assertThat(mlog(target, "export").ok().out()).isEqualTo(export.out());
-            for (BrokerProcess each : List.of(source, target)) {
+            for (TestBroker each : List.of(source, target)) {
                 assertThat(mlog(each, "apply", "-f", owning, "--prune").ok().out())
                         .isEqualTo("no changes\n");
             }
@@ -146,7 +146,7 @@ class ApplyTest {
      * Adds what a plain replay gets wrong: deleted and incompatible versions, and a changed
      * default.
      */
-    private void addHistory(BrokerProcess source) throws Exception {
+    private void addHistory(TestBroker source) throws Exception {
         try (AdminClient client = AdminClient.connect(source.address());
                 Admin kafka = KafkaClients.admin(source.address())) {
             kafka.createTopics(
@@ -479,7 +479,7 @@ class ApplyTest {
         return Files.writeString(Files.createTempFile(folder, "", ".yaml"), text).toString();
     }
 
-    private static Ran mlog(BrokerProcess on, String... words) throws Exception {
+    private static Ran mlog(TestBroker on, String... words) throws Exception {
         return Commands.run(
                 Duration.ofMinutes(2), Launch.bin("mlog", words).with("-b", on.address()));
     }

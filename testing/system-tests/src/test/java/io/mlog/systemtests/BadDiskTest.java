@@ -66,7 +66,7 @@ class BadDiskTest {
                         node, state, Duration.ofNanos(System.nanoTime() - began).toMillis());
 
                 become(node, State.SOUND);
-                view.awaitAllInSync(LIMIT, other, "orders");
+                cluster.awaitConverged();
                 awaitLeads(other, node, 1);
             }
             assertThat(topic.judge(LIMIT)).isEmpty();

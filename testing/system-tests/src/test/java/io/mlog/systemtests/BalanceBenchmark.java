@@ -237,7 +237,7 @@ class BalanceBenchmark {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             cluster.start();
             ManyPartitionsTest.create(cluster);
-            ManyPartitionsTest.awaitInSync(cluster);
+            cluster.awaitConverged();
             Thread.sleep(IDLE); // for the compiler and the first checkpoints
             double threadBefore = balancerSeconds(cluster);
             Thread.sleep(IDLE.multipliedBy(2)); // the measured interval

@@ -16,9 +16,11 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.NumberWriter;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SmallDisk;
+import io.mlog.systemtests.harness.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileStore;
@@ -31,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -43,13 +44,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** The balancer with real brokers, driven and watched as an operator would. */
 @Timeout(600)
 @SuppressWarnings("NullAway.Init") // Every test begins by starting its own kind of cluster.
+@LongTest
 class BalancingTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int MB = 1_000_000;
     private static final int DISK_BYTES = Scale.of(250, 1000) * MB;
 
     @TempDir private Path folder;
-    private ClusterProcesses cluster;
+    private TestCluster cluster;
     private AdminClient admin;
 
     @AfterEach
@@ -60,7 +62,7 @@ class BalancingTest {
 
     @Test
     void aFourthBrokerGetsItsShareUnderLoadAndLeavesAgain() throws Exception {
-        start(folders(3), node -> "rack-" + node, "balance=advise");
+        start(TestCluster.in(folder, 3), "balance=advise");
         admin.createTopic("orders", 12, 3, Map.of());
         try (NumberWriter writer =
                 new NumberWriter("kafka", new KafkaSink(cluster.addresses(), "orders"), 500)) {
@@ -100,8 +102,7 @@ class BalancingTest {
     @Test
     void movesKeepTheRateLimitAndContinueUnderANewController() throws Exception {
         start(
-                folders(3),
-                node -> "rack-" + node,
+                ClusterProcesses.in(folder, 3),
                 "balance-settle-ms=1000",
                 "reassignment-bytes-per-second=" + 2 * MB);
         admin.createTopic("orders", 24, 3, Map.of());
@@ -111,7 +112,7 @@ class BalancingTest {
         cluster.join(folder);
         awaitPlan("some replicas have moved", plan -> plan.brokers().getLast().replicas() >= 4);
         int controller = new ClusterView(cluster).awaitController(LIMIT, 1);
-        cluster.node(controller).kill9();
+        cluster.process(controller).kill9();
         cluster.startAgain(List.of(controller));
         awaitPlan(
                 "the cluster is balanced",
@@ -131,7 +132,7 @@ class BalancingTest {
     @Test
     @Tag("scaled")
     void aRollingRestartMovesNothingAndADeadVoterIsReplacedAndReturns() throws Exception {
-        start(folders(4), node -> "rack-" + node, "balance-settle-ms=0");
+        start(TestCluster.in(folder, 4, node -> node == 1), "balance-settle-ms=0");
         admin.createTopic("orders", 8, 3, Map.of());
         fill("orders", 8, MB);
         List<List<String>> before = assignments("orders");
@@ -141,14 +142,15 @@ class BalancingTest {
                     "the broker is missed",
                     plan -> causes(plan).contains("BALANCE_BROKER_OFFLINE"));
             cluster.startAgain(List.of(node));
-            new ClusterView(cluster).awaitAllInSync(LIMIT, node, "orders");
+            cluster.awaitConverged();
             awaitPlan("the cluster is balanced", plan -> plan.state().equals("balanced"));
             assertThat(assignments("orders")).isEqualTo(before);
         }
 
         configure("balance-offline-ms=5000");
-        String dead = voters().getFirst();
-        cluster.node(number(dead)).kill9();
+        String dead = "node-1";
+        assertThat(voters()).contains(dead);
+        cluster.process(number(dead)).kill9();
         Await.until(
                 LIMIT,
                 dead + " is replaced",
@@ -166,12 +168,15 @@ class BalancingTest {
     @Test
     void aLostRackRaisesAnAlertAndLeavingBrokersKeepThreeRacks() throws Exception {
         IntFunction<String> rack = node -> "zone-" + (node + 1) / 2;
-        start(folders(6), rack, "balance-settle-ms=0", "balance-offline-ms=10000");
+        start(
+                TestCluster.in(folder, 6, node -> node >= 5, rack),
+                "balance-settle-ms=0",
+                "balance-offline-ms=10000");
         admin.createTopic("orders", 24, 3, Map.of());
         List<List<String>> before = assignments("orders");
 
-        cluster.node(5).kill9();
-        cluster.node(6).kill9();
+        cluster.process(5).kill9();
+        cluster.process(6).kill9();
         awaitPlan("the outage is reported", plan -> plan.state().equals("blocked"));
         Await.until(
                 LIMIT,
@@ -205,7 +210,9 @@ class BalancingTest {
 
     @Test
     void pinsHoldReplicasADecommissioningIsCancelledAndANewRackGetsAVoter() throws Exception {
-        start(folders(3), node -> "zone-" + (node + 1) / 2, "balance-settle-ms=0");
+        start(
+                TestCluster.in(folder, 3, _ -> false, node -> "zone-" + (node + 1) / 2),
+                "balance-settle-ms=0");
         pinnedPartitionsStayUntilTheyAreUnpinned();
         aDecommissioningCanBeCancelled();
         aVoterMovesToARackThatHasNone();
@@ -255,8 +262,9 @@ class BalancingTest {
             List<Path> disks = List.of(one.root(), two.root(), three.root());
             try {
                 start(
-                        disks.stream().map(disk -> disk.resolve("data")).toList(),
-                        node -> "rack-" + node,
+                        ClusterProcesses.in(
+                                disks.stream().map(disk -> disk.resolve("data")).toList(),
+                                _ -> "127.0.0.1"),
                         "balance=off",
                         "balance-disk-percent=80");
                 admin.createTopic("orders", 30, 1, Map.of());
@@ -302,18 +310,11 @@ class BalancingTest {
         return 100.0 * broker.usedBytes().orElse(1) / broker.diskBytes().orElse(1);
     }
 
-    private List<Path> folders(int count) {
-        return IntStream.rangeClosed(1, count)
-                .mapToObj(node -> folder.resolve("node" + node))
-                .toList();
-    }
-
     /** The machine's own disk may be full, so the limit for disks is lifted. */
-    private void start(List<Path> dataDirs, IntFunction<String> rack, String... settings)
-            throws Exception {
-        cluster = ClusterProcesses.in(dataDirs, _ -> "127.0.0.1", rack);
+    private void start(TestCluster created, String... settings) throws Exception {
+        cluster = created;
         admin = AdminClient.connect(cluster.addresses());
-        cluster.startWithObservers();
+        cluster.start();
         configure("balance-disk-percent=100");
         for (String setting : settings) {
             configure(setting);

@@ -9,6 +9,8 @@ import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,9 +93,9 @@ class BootstrapTest {
         }
     }
 
-    private static void expectThree(ClusterProcesses cluster) {
+    private static void expectThree(TestCluster cluster) {
         for (int node = 1; node <= 3; node++) {
-            BrokerProcess broker = cluster.node(node);
+            TestBroker broker = cluster.node(node);
             broker.flag("--bootstrap-expect", "3", "--peer", "localhost:" + broker.gossipPort());
         }
     }
@@ -102,12 +104,11 @@ class BootstrapTest {
         BrokerProcess first = cluster.node(1);
         String clusterId = clusterId(cluster, 2);
         // The peers can elect a controller only after the end of their promotion has reached them.
-        cluster.awaitAllVote(2);
-        cluster.awaitAllVote(3);
+        cluster.awaitConverged();
         first.kill9();
         Folders.delete(first.dataDir());
-        cluster.node(2).process().signal("STOP");
-        cluster.node(3).process().signal("STOP");
+        cluster.node(2).pause();
+        cluster.node(3).pause();
         try (Child emptied = Child.start(first.launch())) {
             // The first log line about the wait comes after ten seconds.
             Await.until(
@@ -117,8 +118,8 @@ class BootstrapTest {
                             emptied.output().contains("has not responded")
                                     || first.http("/ready").statusCode() == 200);
             assertThat(first.http("/ready").statusCode()).isEqualTo(503);
-            cluster.node(2).process().signal("CONT");
-            cluster.node(3).process().signal("CONT");
+            cluster.node(2).resume();
+            cluster.node(3).resume();
             try {
                 Await.until(
                         LIMIT, "node-1 is ready", () -> first.http("/ready").statusCode() == 200);
@@ -133,7 +134,7 @@ class BootstrapTest {
         }
     }
 
-    private static String clusterId(ClusterProcesses cluster, int node) throws Exception {
+    private static String clusterId(TestCluster cluster, int node) throws Exception {
         String id = cluster.describe(node).replaceFirst("(?s).*\"clusterId\":\"([^\"]*)\".*", "$1");
         assertThat(id).startsWith("mlog-");
         return id;

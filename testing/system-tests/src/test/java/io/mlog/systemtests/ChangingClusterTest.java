@@ -111,7 +111,7 @@ class ChangingClusterTest {
             goOn(kafka, mlog);
             cluster.join(folder);
             cluster.join(folder);
-            cluster.awaitAllVote();
+            cluster.awaitConverged();
             for (String topic : new String[] {"by-kafka", "by-mlog"}) {
                 run("topic", "reassign", "--topic", topic, "--to", "node-4,node-5,node-1").ok();
                 awaitMoved(topic);

@@ -142,7 +142,7 @@ class ClusterFaultsTest {
     void aRegistryLeaderThatIsCutOffDeniesNothingThatItsSuccessorHasStored() throws Exception {
         try (RegistryClient registry = new RegistryClient()) {
             configure(registry, 1, "before");
-            cluster.view().awaitAllInSync(LIMIT, 1, "_schemas");
+            cluster.awaitConverged();
             int old = leader(1, "_schemas");
             int other = cluster.othersThan(old).getFirst();
             configure(registry, other, "before");
@@ -154,8 +154,7 @@ class ClusterFaultsTest {
             assertThat(registry.call(cluster.node(old), "GET", "/config/after", "").body())
                     .contains("lost contact with the controller");
             cluster.network().heal();
-            cluster.view().awaitAllInSync(LIMIT, other, "_schemas");
-            cluster.processes().awaitAllVote();
+            cluster.awaitConverged();
         }
     }
 
@@ -164,7 +163,7 @@ class ClusterFaultsTest {
     void aRegistryLeaderThatWasPausedDeniesNothingThatItsSuccessorHasStored() throws Exception {
         try (RegistryClient registry = new RegistryClient()) {
             configure(registry, 1, "running");
-            cluster.view().awaitAllInSync(LIMIT, 1, "_schemas");
+            cluster.awaitConverged();
             int old = leader(1, "_schemas");
             int other = cluster.othersThan(old).getFirst();
             configure(registry, other, "running");
@@ -186,8 +185,7 @@ class ClusterFaultsTest {
                             registry.call(cluster.node(old), "GET", "/config/paused", "")
                                             .statusCode()
                                     == 200);
-            cluster.view().awaitAllInSync(LIMIT, other, "_schemas");
-            cluster.processes().awaitAllVote();
+            cluster.awaitConverged();
         }
     }
 
@@ -249,7 +247,7 @@ class ClusterFaultsTest {
             writer.awaitProgress(LIMIT);
 
             cluster.resume(follower);
-            cluster.view().awaitAllInSync(LIMIT, leader, "paused");
+            cluster.awaitConverged();
             assertThat(topic.judge(LIMIT)).isEmpty();
             assertThat(writer.failed()).isZero();
         }
@@ -286,7 +284,7 @@ class ClusterFaultsTest {
             writer.awaitProgress(LIMIT);
             assertThat(topic.judge(LIMIT)).isEmpty();
         } finally {
-            cluster.processes().awaitAllVote();
+            cluster.awaitConverged();
         }
     }
 

@@ -14,6 +14,7 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +63,7 @@ class ClusterTest {
 
     @BeforeEach
     void awaitAllBrokers() {
-        cluster.awaitAllVote();
+        cluster.awaitConverged();
     }
 
     @AfterAll
@@ -79,7 +80,7 @@ class ClusterTest {
         Path lines = produce(5_000);
 
         // One that fell behind meanwhile is not read from by those nearby.
-        cluster.awaitInSync(leader, topic, 3);
+        cluster.awaitConverged();
 
         BrokerProcess copy = cluster.node(follower);
         Path read = folder.resolve("read");
@@ -102,7 +103,7 @@ class ClusterTest {
         assertThat(followerReadBytes(cluster.node(leader))).isZero();
     }
 
-    private static double followerReadBytes(BrokerProcess broker) throws Exception {
+    private static double followerReadBytes(TestBroker broker) throws Exception {
         return broker.http("/metrics")
                 .body()
                 .lines()
@@ -214,7 +215,7 @@ class ClusterTest {
         cluster.startAgain();
 
         assertThat(consume(5_000)).hasSameBinaryContentAs(lines);
-        cluster.awaitInSync(1, topic, 3);
+        cluster.awaitConverged();
         goOnAt(place);
     }
 
@@ -227,8 +228,7 @@ class ClusterTest {
         Folders.delete(wiped.dataDir());
         wiped.start();
 
-        cluster.awaitInSync(1, topic, 3);
-        cluster.awaitAllVote();
+        cluster.awaitConverged();
         assertThat(cluster.describe(1)).contains("\"id\":\"node-3\"");
         assertThat(consume(5_000)).hasSameBinaryContentAs(lines);
     }
@@ -301,7 +301,7 @@ class ClusterTest {
         run(
                 Launch.bin("topic", "create", "--addrs", cluster.addresses())
                         .with("--topic", topic, "--replicas", "3"));
-        cluster.awaitInSync(1, topic, 3);
+        cluster.awaitConverged();
     }
 
     private static Ran run(Launch launch) throws Exception {

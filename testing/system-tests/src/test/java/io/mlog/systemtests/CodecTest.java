@@ -3,18 +3,18 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.KcatSpeaker;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.MlogSpeaker;
 import io.mlog.systemtests.harness.OfferedApis;
+import io.mlog.systemtests.harness.SharedBroker;
 import io.mlog.systemtests.harness.Speaker;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -29,17 +29,11 @@ class CodecTest {
     private static final int LINES = Scale.of(10_000, 1_000_000);
 
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
 
     @BeforeAll
-    static void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
-        broker.start();
-    }
-
-    @AfterAll
-    static void endBroker() {
-        broker.close();
+    static void useSharedBroker() throws Exception {
+        broker = SharedBroker.get();
     }
 
     @ParameterizedTest
@@ -68,7 +62,7 @@ class CodecTest {
     private static void roundTrip(Speaker writer, boolean compressed) throws Exception {
         Speaker kcat = new KcatSpeaker("none");
         kcat.requireOrSkip();
-        String topic = writer.toString().replace(' ', '-');
+        String topic = "codec-" + writer.toString().replace(' ', '-');
         Path text = Lines.writeNonEmpty(folder.resolve("text"), LINES, 44);
         writer.write(broker.address(), topic, text);
         Path back = folder.resolve("back");

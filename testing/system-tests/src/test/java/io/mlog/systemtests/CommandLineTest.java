@@ -3,13 +3,13 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,11 +31,11 @@ class CommandLineTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
 
     @BeforeEach
     void prepare() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
     }
 
     @AfterEach

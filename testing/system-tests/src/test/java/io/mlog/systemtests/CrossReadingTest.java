@@ -3,14 +3,14 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.PythonSpeaker;
+import io.mlog.systemtests.harness.SharedBroker;
 import io.mlog.systemtests.harness.Speaker;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -22,17 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("scaled")
 class CrossReadingTest {
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
 
     @BeforeAll
-    static void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
-        broker.start();
-    }
-
-    @AfterAll
-    static void endBroker() {
-        broker.close();
+    static void useSharedBroker() throws Exception {
+        broker = SharedBroker.get();
     }
 
     record Pair(Speaker writer, Speaker reader) {
@@ -64,7 +58,7 @@ class CrossReadingTest {
     private static void exchange(Pair pair, int count) throws Exception {
         pair.writer().requireOrSkip();
         pair.reader().requireOrSkip();
-        String topic = pair.writer().toString().replace(' ', '-') + "-" + count;
+        String topic = "cross-" + pair.writer().toString().replace(' ', '-') + "-" + count;
         Path text = folder.resolve("text-" + topic);
         if (!Files.exists(text)) {
             Lines.writeNonEmpty(text, count, topic.hashCode());

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,13 +76,13 @@ class DailyOperationsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Admin admin;
     private static int brokerId;
 
     @BeforeAll
     static void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         broker.start();
         admin = KafkaClients.admin(broker.address());
         admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1))).all().get();

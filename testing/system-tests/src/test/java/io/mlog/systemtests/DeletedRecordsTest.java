@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.DeletedRecords;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.JsonRpc;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class DeletedRecordsTest {
 
     @Test
     void theLeaderOfAnIdlePartitionStops() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+        try (TestCluster cluster = TestCluster.in(folder, 3)) {
             cluster.start();
             DeletedRecords.fill(cluster.addresses(), TOPIC, 3, "group");
             deleteAndStopTheLeader(cluster, TOPIC);
@@ -67,9 +68,8 @@ class DeletedRecordsTest {
         }
     }
 
-    private static void deleteAndStopTheLeader(ClusterProcesses cluster, String topic)
-            throws Exception {
-        cluster.awaitInSync(1, topic, 3);
+    private static void deleteAndStopTheLeader(TestCluster cluster, String topic) throws Exception {
+        cluster.awaitConverged();
         int leader = cluster.leader(1, topic);
 
         DeletedRecords.delete(cluster.addresses(), topic);

@@ -10,6 +10,7 @@ import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Lines;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.SmallDisk;
 import io.mlog.systemtests.harness.TranslatedLocale;
 import io.mlog.systemtests.schemas.RegistryClient;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A small disk runs full: a named refusal, and no restart to recover from it. A tmpfs of 64 MB,
  * which needs the right to mount, is the real disk; a simulated disk works without that permission.
  */
+@LongTest
 class DiskFullTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int DISK_BYTES = 64 << 20;

@@ -6,7 +6,6 @@ import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
-import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.HeapBallast;
 import io.mlog.systemtests.harness.KafkaSink;
@@ -65,15 +64,15 @@ class FrozenBrokerTest {
                 topic.awaitProgress(LIMIT);
                 assertThat(fences()).isEqualTo(atStart);
 
-                new ClusterView(cluster).awaitAllInSync(LIMIT, 1, TOPIC);
-                cluster.node(2).process().signal("STOP");
+                cluster.awaitConverged();
+                cluster.node(2).pause();
                 // On CI's overloaded machine, the witnesses may abstain until the session expires.
                 String reason = Launch.CI_SCALE ? "fenced: no " : "fenced: no response to pings";
                 Await.until(
                         LIMIT,
                         reason,
                         () -> fences().stream().anyMatch(line -> line.contains(reason)));
-                cluster.node(2).process().signal("CONT");
+                cluster.node(2).resume();
                 topic.awaitProgress(LIMIT);
                 assertThat(topic.judge(LIMIT)).isEmpty();
             }

@@ -2,12 +2,12 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -76,13 +76,13 @@ class GuessedCommandsTest {
             """;
 
     @TempDir static Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private String early = "";
 
     /** The first command is typed before there is a broker. */
     @BeforeAll
     void start() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         try (Child list = Child.start(launch("mlog topic list --timeout 2m"))) {
             list.err().awaitLine(LIMIT, "the hint", line -> line.contains("mlog server"));
             broker.start();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,7 +38,7 @@ class HugeRecordTest {
         }
     }
 
-    private static String fetch(BrokerProcess broker, int offset) throws IOException {
+    private static String fetch(TestBroker broker, int offset) throws IOException {
         return JsonRpc.call(
                 broker.rpcPort(),
                 "{\"id\":1,\"type\":\"Fetch\",\"topic\":\"huge\",\"offset\":%d}".formatted(offset));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.CuttingProxy;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaSink;
@@ -12,6 +11,7 @@ import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.NumberSink;
 import io.mlog.systemtests.harness.NumberWriter;
 import io.mlog.systemtests.harness.Ports;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -29,7 +29,7 @@ class IdempotenceTest {
     private static final int CUTS = Scale.of(4, 12);
 
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static CuttingProxy proxy;
     private static String proxyAddress;
 
@@ -38,8 +38,7 @@ class IdempotenceTest {
         int port = Ports.free(1).getFirst();
         proxyAddress = "127.0.0.1:" + port;
         broker =
-                BrokerProcess.in(folder.resolve("data"))
-                        .flag("--advertise-client-addr", proxyAddress);
+                TestBroker.in(folder.resolve("data")).flag("--advertise-client-addr", proxyAddress);
         broker.start();
         proxy = CuttingProxy.before(broker.rpcPort(), port);
     }

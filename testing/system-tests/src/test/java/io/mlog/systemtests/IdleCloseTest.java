@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BadInput;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.RawConnection;
 import io.mlog.systemtests.harness.SteadyClient;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -24,12 +24,12 @@ class IdleCloseTest {
     private static final long LEAST_NANOS = (LIMIT_MS - 100) * 1_000_000L;
 
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
 
     @BeforeAll
     static void startBroker() throws Exception {
         broker =
-                BrokerProcess.in(folder.resolve("data"))
+                TestBroker.in(folder.resolve("data"))
                         .flag("--connections-max-idle-ms", Integer.toString(LIMIT_MS));
         broker.start();
     }

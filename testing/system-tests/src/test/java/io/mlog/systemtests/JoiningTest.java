@@ -7,6 +7,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JsonRpc;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -132,7 +133,7 @@ class JoiningTest {
         }
     }
 
-    private static String describe(BrokerProcess node) throws Exception {
+    private static String describe(TestBroker node) throws Exception {
         return JsonRpc.call(node.rpcPort(), "{\"id\":1,\"type\":\"DescribeCluster\"}");
     }
 }

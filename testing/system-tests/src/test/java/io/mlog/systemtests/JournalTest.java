@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class JournalTest {
         producer.send(new ProducerRecord<>(TOPIC, 0, null, value)).get();
     }
 
-    private static double metric(BrokerProcess broker, String name) throws Exception {
+    private static double metric(TestBroker broker, String name) throws Exception {
         return broker.http("/metrics")
                 .body()
                 .lines()
@@ -46,7 +47,7 @@ class JournalTest {
     }
 
     /** Produces until the journal has at least three rounds. */
-    private void produceThroughTheJournal(BrokerProcess broker) throws Exception {
+    private void produceThroughTheJournal(TestBroker broker) throws Exception {
         try (var producer = KafkaClients.producer(broker.address(), Map.of("linger.ms", 0))) {
             Await.until(
                     LIMIT,

@@ -116,10 +116,7 @@ class LeaderKillTest {
                 byKafka.toMillis(),
                 byMlog.toMillis());
         cluster.startAgain(List.of(node));
-        for (int asked = 1; asked <= NODES; asked++) {
-            view.awaitAllInSync(LIMIT, asked, BY_KAFKA);
-            view.awaitAllInSync(LIMIT, asked, BY_MLOG);
-        }
+        cluster.awaitConverged();
     }
 
     private static Duration since(long nanos, long later) {

@@ -3,11 +3,11 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class LongRequestTest {
     @Test
     @Timeout(120)
     void aBatchIsSplitAndARecordIsRefusedAtOnce() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
+        try (TestBroker broker = TestBroker.in(folder.resolve("data"))) {
             broker.flag("--max-frame-bytes", Integer.toString(MAX_FRAME_BYTES))
                     .flag("--max-message-bytes", "200000")
                     .start();
@@ -77,7 +77,7 @@ class LongRequestTest {
                     .environment("MLOG_HEAP", "1g");
             // A follower copies the batch although it would not accept it from a producer.
             cluster.node(2).flag("--max-frame-bytes", "2000000");
-            cluster.startWithObservers();
+            cluster.start();
             String leader = cluster.node(1).address();
             Map<String, Object> settings =
                     Map.of("max.request.size", 2 * batchBytes, "buffer.memory", 2L * batchBytes);

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,11 +35,11 @@ class MainJobTest {
     private static final String TOPIC = "lines";
 
     @TempDir Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
 
     @BeforeEach
     void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         broker.start();
     }
 

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,16 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyPartitionsTest {
     private static final int PARTITIONS = Scale.of(100, 1_000);
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final Pattern IN_SYNC = Pattern.compile("\"isr\":\\[(\"node-\\d\",?){3}]");
 
     @TempDir private Path folder;
 
     @Test
     void manyPartitionsAreCreatedAndFailOver() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+        try (TestCluster cluster = TestCluster.in(folder, 3, node -> node == 2)) {
             cluster.start();
             create(cluster);
-            awaitInSync(cluster);
+            cluster.awaitConverged();
             failOver(cluster);
 
             assertThat(cluster.describeTopic(1, "many").split("\"leaderNodeId\":\"node-[13]\""))
@@ -38,7 +36,7 @@ class ManyPartitionsTest {
         }
     }
 
-    static void create(ClusterProcesses cluster) throws Exception {
+    static void create(TestCluster cluster) throws Exception {
         Commands.run(
                         LIMIT,
                         Launch.bin("topic", "create", "--addrs", cluster.addresses())
@@ -47,18 +45,9 @@ class ManyPartitionsTest {
                 .ok();
     }
 
-    static void awaitInSync(ClusterProcesses cluster) {
-        Await.until(
-                LIMIT,
-                "all are in sync",
-                () ->
-                        IN_SYNC.matcher(cluster.describeTopic(1, "many")).results().count()
-                                == PARTITIONS);
-    }
-
     /** Kills node-2, and waits until the other brokers lead all partitions. */
-    static void failOver(ClusterProcesses cluster) {
-        cluster.node(2).kill9();
+    static void failOver(TestCluster cluster) {
+        cluster.process(2).kill9();
         Await.until(
                 LIMIT,
                 "others lead all partitions",

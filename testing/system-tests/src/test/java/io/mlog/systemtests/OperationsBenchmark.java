@@ -53,7 +53,7 @@ class OperationsBenchmark {
                     "Create 1,000 partitions with 3 replicas, until all are in sync",
                     () -> {
                         ManyPartitionsTest.create(cluster);
-                        ManyPartitionsTest.awaitInSync(cluster);
+                        cluster.awaitConverged();
                     });
             Thread.sleep(IDLE); // for the compiler and the first checkpoints
             double before = cluster.node(1).stat().cpuSeconds();

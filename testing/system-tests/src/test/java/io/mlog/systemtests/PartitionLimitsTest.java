@@ -8,6 +8,7 @@ import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ class PartitionLimitsTest {
         }
     }
 
-    private static void write(BrokerProcess broker, int partitions, int round) throws Exception {
+    private static void write(TestBroker broker, int partitions, int round) throws Exception {
         try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
             List<Future<?>> sent = new ArrayList<>();
             for (int partition = 0; partition < partitions; partition++) {

@@ -6,6 +6,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaSink;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster returns from a held upgrade to 0.2.0, one broker at a time and under load. */
 @Tag("scaled")
 @Timeout(1800)
+@CpuHeavy
 class RollbackTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String TOPIC = "by-kafka";
@@ -43,7 +45,7 @@ class RollbackTest {
                     BrokerProcess broker = safeToStop(cluster.node(node));
                     assertThat(broker.stop()).isZero();
                     broker.ownProgram();
-                    broker.start(broker.launch().with("--max-metadata-version", "10"));
+                    broker.start("--max-metadata-version", "10");
                     applications.useEveryBroker();
                 }
                 for (int node = UPGRADED; node >= 1; node--) {
@@ -54,7 +56,7 @@ class RollbackTest {
                         assertThat(broker.stop()).isZero();
                     }
                     broker.program(released).start();
-                    cluster.awaitInSync(node, TOPIC, 3);
+                    cluster.awaitConverged();
                     applications.useEveryBroker();
                 }
                 assertThat(writer.finish()).isPositive();

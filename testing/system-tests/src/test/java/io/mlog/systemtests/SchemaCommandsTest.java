@@ -10,11 +10,11 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,13 +64,13 @@ class SchemaCommandsTest {
     private static final String NOTE = ", {\"name\": \"note\", \"type\": \"string\"%s}";
 
     private Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         broker.start();
         admin = AdminClient.connect(broker.address());
     }
@@ -293,7 +293,7 @@ class SchemaCommandsTest {
 
     @Test
     void withTheRegistryOffOnlyCommandsThatAskForItFail(@TempDir Path data) throws Exception {
-        try (BrokerProcess off = BrokerProcess.in(data).flag("--schema-registry", "off")) {
+        try (TestBroker off = TestBroker.in(data).flag("--schema-registry", "off")) {
             off.start();
             Bytes value = framed(1, 'a');
             try (AdminClient client = AdminClient.connect(off.address())) {

@@ -8,49 +8,46 @@ import io.mlog.client.SearchProgress;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
-import java.nio.file.Path;
+import io.mlog.systemtests.harness.SharedBroker;
+import io.mlog.systemtests.harness.TestBroker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A search reads a log through one buffer, which its matches outlive. */
 class SearchTest {
     private static final int RECORDS = 200;
 
     @Test
-    void matchesOfManyBatchesKeepTheirOwnBytes(@TempDir Path folder) throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder)) {
-            broker.start();
-            try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
-                for (int offset = 0; offset < RECORDS; offset++) {
-                    var record = new ProducerRecord<>("texts", 0, name(offset), text(offset));
-                    record.headers().add("name", name(offset));
-                    producer.send(record).get();
-                }
+    void matchesOfManyBatchesKeepTheirOwnBytes() throws Exception {
+        TestBroker broker = SharedBroker.get();
+        try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
+            for (int offset = 0; offset < RECORDS; offset++) {
+                var record = new ProducerRecord<>("searched", 0, name(offset), text(offset));
+                record.headers().add("name", name(offset));
+                producer.send(record).get();
             }
-
-            assertThat(searchAll(broker))
-                    .hasSize(RECORDS)
-                    .allSatisfy(found -> {
-                        Bytes name = Bytes.of(name(found.offset()));
-                        assertThat(found.key()).isEqualTo(name);
-                        assertThat(found.headers().getFirst().value()).isEqualTo(name);
-                        assertThat(found.value()).isEqualTo(Bytes.of(text(found.offset())));
-                    });
         }
+
+        assertThat(searchAll(broker))
+                .hasSize(RECORDS)
+                .allSatisfy(found -> {
+                    Bytes name = Bytes.of(name(found.offset()));
+                    assertThat(found.key()).isEqualTo(name);
+                    assertThat(found.headers().getFirst().value()).isEqualTo(name);
+                    assertThat(found.value()).isEqualTo(Bytes.of(text(found.offset())));
+                });
     }
 
-    private static List<FetchedRecord> searchAll(BrokerProcess broker) {
+    private static List<FetchedRecord> searchAll(TestBroker broker) {
         List<FetchedRecord> found = new ArrayList<>();
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             SearchProgress search =
-                    admin.inspect().search("texts", OptionalInt.empty(), RecordFilter.ALL);
+                    admin.inspect().search("searched", OptionalInt.empty(), RecordFilter.ALL);
             while (!search.done()) {
                 search = admin.inspect().searchOn(search, RECORDS, OptionalInt.empty());
                 search.matches().forEach(match -> found.add(match.record()));

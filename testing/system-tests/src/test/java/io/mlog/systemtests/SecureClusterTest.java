@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Logins;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("scaled")
 @Timeout(1200)
+@LongTest
 class SecureClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration EVERY = Duration.ofMillis(Scale.of(400, 100));
@@ -47,7 +49,7 @@ class SecureClusterTest {
 
     @Test
     void certificatesAndTheKeyAreReplacedWithoutALostAcknowledgement() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+        try (TestCluster cluster = TestCluster.in(folder, 3);
                 Logins logins = Logins.securing(folder.resolve("secure"), cluster)) {
             cluster.start();
             logins.admit();
@@ -71,7 +73,7 @@ class SecureClusterTest {
 
     @Test
     void anOpenClusterIsSecuredWhileItsClientsGoOn() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+        try (TestCluster cluster = TestCluster.in(folder, 3)) {
             cluster.start();
             SecureFiles files = SecureFiles.secure(folder.resolve("secure"), cluster);
             try (ObservedTopic anonymous = written(cluster, "anonymous")) {
@@ -81,8 +83,7 @@ class SecureClusterTest {
             }
             assertThat(NODES)
                     .as("the trial names those who have not changed over")
-                    .anyMatch(node ->
-                            cluster.node(node).process().output().contains("User:ANONYMOUS"));
+                    .anyMatch(node -> cluster.node(node).output().contains("User:ANONYMOUS"));
 
             try (Logins logins = Logins.with(files)) {
                 logins.admit();
@@ -115,7 +116,7 @@ class SecureClusterTest {
     }
 
     private static void assertBrokersReplicateLargeRecordsAndEndTransactions(
-            ClusterProcesses cluster, Logins logins) throws Exception {
+            TestCluster cluster, Logins logins) throws Exception {
         ObservedTopic.create(cluster, TOPIC, 3).close();
         byte[] large = new byte[900_000];
         new Random(1).nextBytes(large);
@@ -141,13 +142,12 @@ class SecureClusterTest {
                                         .filter(copy -> copy.highWatermark() >= 2)
                                         .isPresent());
             }
-            assertThat(cluster.node(node).process().output())
-                    .doesNotContain(logins.files().clusterKey());
+            assertThat(cluster.node(node).output()).doesNotContain(logins.files().clusterKey());
         }
         assertThat(KafkaClients.readAll(cluster.addresses(), TOPIC)).containsExactly(large);
     }
 
-    private static void demand(ClusterProcesses cluster, String demand, String acls) {
+    private static void demand(TestCluster cluster, String demand, String acls) {
         for (int node : NODES) {
             cluster.node(node)
                     .environment("MLOG_SEALING", demand)
@@ -159,7 +159,7 @@ class SecureClusterTest {
     }
 
     /** Every node leads a partition, so that each follows each. */
-    private static ObservedTopic written(ClusterProcesses cluster, String name) throws IOException {
+    private static ObservedTopic written(TestCluster cluster, String name) throws IOException {
         ObservedTopic topic = ObservedTopic.create(cluster, name, NODES.size());
         topic.write(new KafkaSink(cluster.addresses(), name), EVERY);
         topic.write(new MlogSink(cluster.addresses(), name), EVERY);
@@ -167,14 +167,12 @@ class SecureClusterTest {
         return topic;
     }
 
-    private static void restartInTurn(ClusterProcesses cluster, ObservedTopic topic)
-            throws Exception {
-        ClusterView view = new ClusterView(cluster);
+    private static void restartInTurn(TestCluster cluster, ObservedTopic topic) throws Exception {
         for (int node : NODES) {
             assertThat(cluster.node(node).stop()).isZero();
             topic.awaitProgress(LIMIT);
             cluster.node(node).start();
-            view.awaitAllInSync(LIMIT, node, topic.name());
+            cluster.awaitConverged();
             topic.awaitProgress(LIMIT);
         }
     }

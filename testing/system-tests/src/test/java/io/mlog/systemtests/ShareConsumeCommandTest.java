@@ -12,12 +12,12 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,22 +40,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ShareConsumeCommandTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static AdminClient admin;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.start();
         admin = AdminClient.connect(broker.address());
     }
 
     @AfterAll
     static void stop() {
-        try (BrokerProcess stopped = broker) {
+        try (TestBroker stopped = broker) {
             admin.close();
-            assertThat(stopped.process().output().lines().filter(line -> line.contains("ERROR")))
-                    .isEmpty();
+            assertThat(stopped.output().lines().filter(line -> line.contains("ERROR"))).isEmpty();
         }
     }
 

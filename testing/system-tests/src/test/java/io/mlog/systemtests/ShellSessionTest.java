@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cli.terminal.Contexts;
 import io.mlog.services.text.ShellWord;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,13 +25,13 @@ class ShellSessionTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir static Path data;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
 
     @TempDir Path home;
 
     @BeforeAll
     static void startBroker() throws Exception {
-        broker = BrokerProcess.in(data).flag("--cluster-name", "production");
+        broker = TestBroker.in(data).flag("--cluster-name", "production");
         broker.start();
     }
 

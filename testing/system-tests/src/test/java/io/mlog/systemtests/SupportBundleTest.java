@@ -99,8 +99,7 @@ class SupportBundleTest {
     void aBundleIsCollectedWithoutAQuorumAndNamesWhatIsMissing() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(dir, 3)) {
             cluster.start();
-            cluster.awaitAllVote();
-            cluster.node(2).process().signal("STOP");
+            cluster.node(2).pause();
             cluster.node(3).kill9();
 
             Map<String, String> files = bundle(cluster.node(1), "outage.zip", "3s");

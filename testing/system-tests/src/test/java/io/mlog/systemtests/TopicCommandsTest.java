@@ -6,11 +6,11 @@ import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,12 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 class TopicCommandsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private BrokerProcess broker;
+    private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         broker.start();
         admin = AdminClient.connect(broker.address());
     }

@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.ConfigChanges;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaSink;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A running cluster of a released build is upgraded node by node, under load. */
 @Timeout(1800)
+@CpuHeavy
 class UpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int PER_SECOND = Scale.of(20, 500);
@@ -248,8 +250,7 @@ class UpgradeTest {
         assertThat(broker.stop()).isZero();
         broker.ownProgram();
         broker.start();
-        cluster.awaitInSync(node, "by-kafka", 3);
-        cluster.awaitInSync(node, "by-mlog", 3);
+        cluster.awaitConverged();
     }
 
     /** A client may ask any node, and those of the release have a sentence of their own. */

@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.CpuHeavy;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FileReader;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.TestInstance;
  * shows it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@CpuHeavy
 final class ArchitectureTest {
     /** Each module, and the modules it may import. A pom cannot allow more; it may allow less. */
     private static final Map<String, List<String>> MODULES =

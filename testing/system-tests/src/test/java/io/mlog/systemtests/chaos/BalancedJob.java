@@ -83,11 +83,6 @@ final class BalancedJob implements Job {
     }
 
     @Override
-    public List<String> topics() {
-        return List.of(topic);
-    }
-
-    @Override
     public void check(Duration limit) {
         writer.awaitProgress(limit);
         histories.forEach(history -> assertThat(history.violations()).isEmpty());

@@ -121,7 +121,7 @@ final class ChaosRun {
             }
             case Fault.CutReplication(boolean fromFollowers) -> {
                 // With two in sync that both must be, the lead could not move.
-                stage.awaitAllInSync(stage.cluster().nodes());
+                stage.cluster().awaitConverged();
                 network.cutReplication(step, stage.resolve(Target.PARTITION_LEADER), fromFollowers);
             }
             case Fault.Delay(Target target, Duration by) ->

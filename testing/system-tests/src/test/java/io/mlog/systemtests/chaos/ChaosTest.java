@@ -7,6 +7,7 @@ import io.mlog.systemtests.chaos.Schedule.Pace;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.faults.FaultyDisk;
 import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.Launch;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
  * printed, and {@code -Dmlog.seed=N} repeats the same faults. After a failure the data and logs of
  * the brokers stay in {@code testing/system-tests/target/chaos}.
  */
+@CpuHeavy
 class ChaosTest {
     private static final Duration DURATION =
             Scale.of(Duration.ofSeconds(45), Duration.ofMinutes(2));

@@ -60,11 +60,6 @@ final class CopyJob implements Job {
     }
 
     @Override
-    public List<String> topics() {
-        return List.of(OUTPUT, CompactedOutput.TOPIC, OFFSETS, STATE);
-    }
-
-    @Override
     public void check(Duration limit) {
         assertThat(history.firstWrongRead()).isEmpty();
     }

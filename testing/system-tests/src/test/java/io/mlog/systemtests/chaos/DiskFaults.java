@@ -27,19 +27,19 @@ final class DiskFaults {
 
     /** One at a time: a disk may only be lost while the others have what was on it. */
     void wipe(Step step, Target target) throws Exception {
-        stage.awaitAllInSync(cluster.nodes());
+        cluster.awaitConverged();
         int node = stage.resolve(target);
         stage.begin(step, "kill -9 of node-" + node + ", and its disk is lost");
         cluster.kill9(node);
         cluster.wipe(node);
         stage.hold(step);
         cluster.startAgain(List.of(node));
-        stage.awaitAllInSync(List.of(node));
+        cluster.awaitConverged();
     }
 
     /** The node must wait for its paused peers, and then replicate from them. */
     void wipeFirstNode(Step step) throws Exception {
-        stage.awaitAllInSync(cluster.nodes());
+        cluster.awaitConverged();
         stage.begin(
                 step, "node-1 loses its disk and starts with --bootstrap; the others are paused");
         cluster.kill9(1);
@@ -67,7 +67,7 @@ final class DiskFaults {
             }
         }
         start.get();
-        stage.awaitAllInSync(cluster.nodes());
+        cluster.awaitConverged();
     }
 
     void fill(Step step, int node, boolean toTheLastByte) throws Exception {

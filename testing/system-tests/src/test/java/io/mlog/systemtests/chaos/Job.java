@@ -6,11 +6,6 @@ import java.util.List;
 
 /** An application that runs during the faults, and whose results are checked afterwards. */
 interface Job extends AutoCloseable {
-    /**
-     * The topics that it needs, including internal ones. Some faults require them to be in sync.
-     */
-    List<String> topics();
-
     /** Waits after each fault until the job has completed new work. One broker may be down. */
     default void awaitProgress(Duration limit) {}
 

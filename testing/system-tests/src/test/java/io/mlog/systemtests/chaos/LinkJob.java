@@ -106,11 +106,6 @@ final class LinkJob implements Job {
     }
 
     @Override
-    public List<String> topics() {
-        return List.of();
-    }
-
-    @Override
     public void check(Duration limit) {
         offsetsOut = awaitCopy(main, standby, copied, limit);
         offsetsIn = awaitCopy(standby, main, List.of(BalancedJob.LINKED), limit);

@@ -85,7 +85,7 @@ final class ProcessFaults {
 
     /** Whoever has just acknowledged a record does not fall out of sync for a while. */
     private void awaitAllCurrent() {
-        stage.awaitAllInSync(cluster.nodes());
+        cluster.awaitConverged();
         stage.awaitProgress();
     }
 

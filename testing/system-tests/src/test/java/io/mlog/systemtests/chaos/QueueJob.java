@@ -43,7 +43,6 @@ final class QueueJob implements Job {
     static final Duration LOCK = Duration.ofSeconds(3);
 
     private static final Duration BACKOFF = Duration.ofMillis(300);
-    private static final String STATE = "__share_group_state";
     private static final int WORKERS = Scale.of(4, 20);
     private static final int DELIVERY_LIMIT = 5;
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
@@ -128,11 +127,6 @@ final class QueueJob implements Job {
     /** The time that the history of a record uses. */
     Duration passed() {
         return Duration.ofNanos(passedNanos());
-    }
-
-    @Override
-    public List<String> topics() {
-        return List.of(TOPIC, DEAD_LETTERS, STATE, CopyJob.OFFSETS);
     }
 
     /** Waits for a new confirmation in every partition that still has work. */

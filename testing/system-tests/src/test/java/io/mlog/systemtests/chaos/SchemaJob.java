@@ -140,11 +140,6 @@ final class SchemaJob implements Job {
     }
 
     @Override
-    public List<String> topics() {
-        return List.of(TOPIC);
-    }
-
-    @Override
     public void check(Duration limit) {
         int before = versionsById.size();
         Await.until(

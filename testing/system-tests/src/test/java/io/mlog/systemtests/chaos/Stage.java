@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * What all faults of a run have in common: the cluster and the topic they happen to, whom they hit,
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  */
 final class Stage {
     private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(60);
-    private static final Duration IN_SYNC_LIMIT = Duration.ofSeconds(90);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
     private final FaultyCluster cluster;
@@ -88,19 +86,6 @@ final class Stage {
             throw new AssertionError("after %s: %s".formatted(latest, e.getMessage()), e);
         }
         return Duration.ofNanos(System.nanoTime() - began);
-    }
-
-    /** Waits until each of these knows that every replica is in sync. */
-    void awaitAllInSync(List<Integer> asked) {
-        List<String> topics =
-                Stream.concat(
-                                Stream.of(topic.name()),
-                                jobs.stream().flatMap(job -> job.topics().stream()))
-                        .distinct()
-                        .toList();
-        for (int node : asked) {
-            topics.forEach(name -> cluster.view().awaitAllInSync(IN_SYNC_LIMIT, node, name));
-        }
     }
 
     /** The node that is meant, at this moment. */

@@ -2,7 +2,8 @@ package io.mlog.systemtests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.CpuHeavy;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -18,17 +19,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs every row of the client matrix on one broker. */
 @Tag("scaled")
 @Timeout(300)
+@CpuHeavy
 class ClientMatrixTest {
     private static final Duration ROW_LIMIT = Duration.ofMinutes(10);
 
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Scene scene;
     private static MatrixRun run;
 
     @BeforeAll
     static void startRows() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         broker.start();
         scene = new Scene(broker.address(), 1, folder.resolve("rows"));
         run = MatrixRun.start(scene, Matrix.chosen(), ROW_LIMIT);

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Checkout;
-import io.mlog.systemtests.harness.ClusterProcesses;
-import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.harness.SteadyWriter;
+import io.mlog.systemtests.harness.TestCluster;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The rows of the client matrix on three brokers: at rest, and while they are restarted. */
 @Tag("scaled")
 @Timeout(1_800)
+@CpuHeavy
 class ClusterMatrixTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration ROW_LIMIT = Duration.ofMinutes(10);
@@ -43,11 +44,11 @@ class ClusterMatrixTest {
     private static final int ROWS_BETWEEN_RESTARTS = 4;
 
     @TempDir private Path folder;
-    private ClusterProcesses cluster;
+    private TestCluster cluster;
 
     @BeforeEach
     void startCluster() throws Exception {
-        cluster = ClusterProcesses.in(folder, NODES);
+        cluster = TestCluster.in(folder, NODES);
         Path logs = Checkout.root().resolve("testing/system-tests/target/matrix");
         Files.createDirectories(logs);
         for (int node = 1; node <= NODES; node++) {
@@ -147,9 +148,6 @@ class ClusterMatrixTest {
                 });
         assertThat(cluster.node(node).stop()).isZero();
         cluster.node(node).start();
-        ClusterView view = new ClusterView(cluster);
-        for (int asked = 1; asked <= NODES; asked++) {
-            view.awaitAllInSync(LIMIT, asked, LOAD);
-        }
+        cluster.awaitConverged();
     }
 }

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
-import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.systemtests.restore.BackupStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,19 +22,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** The clients of the matrix on three brokers that were restored from the backup of one broker. */
 @Tag("scaled")
 @Timeout(1_800)
+@CpuHeavy
 class RestoredMatrixTest {
     private static final Duration ROW_LIMIT = Duration.ofMinutes(10);
     private static final int NODES = 3;
     private static final RestoredRows RESTORED = new RestoredRows();
 
     @TempDir static Path directory;
-    private static ClusterProcesses cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     @Timeout(600)
     static void restore() throws Exception {
         BackupStore store = BackupStore.in(directory);
-        cluster = ClusterProcesses.in(directory, NODES);
+        cluster = TestCluster.in(directory, NODES);
         loseTheSource(store);
         Path logs = Checkout.root().resolve("testing/system-tests/target/matrix");
         Files.createDirectories(logs);

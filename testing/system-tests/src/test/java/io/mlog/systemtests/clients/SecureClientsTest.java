@@ -11,8 +11,8 @@ import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListUsers;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,7 @@ class SecureClientsTest {
                     new Traveller("Java, mlog-client", SecureTrip::mlog));
 
     @TempDir static Path folder;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static SecureFiles files;
     private static AdminClient admin;
     private static ToolProcess tools;
@@ -53,7 +53,7 @@ class SecureClientsTest {
     @BeforeAll
     static void start() throws Exception {
         tools = new ToolProcess(Files.createDirectory(folder.resolve("tools")));
-        broker = BrokerProcess.in(folder.resolve("data")).flag("--login", "optional");
+        broker = TestBroker.in(folder.resolve("data")).flag("--login", "optional");
         files = SecureFiles.secure(folder.resolve("secure"), broker);
         files.security("add-client", "--name", "shop").ok();
         files.security("add-client", "--name", "alice", "--with-password").ok();

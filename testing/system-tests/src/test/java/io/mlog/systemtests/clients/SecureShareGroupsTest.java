@@ -9,10 +9,10 @@ import io.mlog.fixtures.Await;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.systemtests.clients.ShareMember.Delivery;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.Logins;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,14 +52,14 @@ class SecureShareGroupsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @TempDir static Path folder;
-    private static ClusterProcesses cluster;
+    private static TestCluster cluster;
     private static Logins logins;
     private static Admin superUser;
     private static Scene scene;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ClusterProcesses.in(folder, BROKERS);
+        cluster = TestCluster.in(folder, BROKERS);
         logins = Logins.securing(folder.resolve("security"), cluster);
         cluster.start();
         logins.admit();

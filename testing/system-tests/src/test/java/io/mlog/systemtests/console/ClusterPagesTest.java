@@ -8,6 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.systemtests.harness.LongTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(600)
+@LongTest
 final class ClusterPagesTest {
     private static final String DENIED = "User:alice is not allowed";
     private static final String VALUE = "Value (leave empty for the default)";

@@ -1,7 +1,7 @@
 package io.mlog.systemtests.console;
 
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("tools") // Needs nginx.
 final class ConsoleBehindNginxTest extends ConsoleTest {
     @Override
-    String siteOf(BrokerProcess shared, Path temporary) throws Exception {
+    String siteOf(TestBroker shared, Path temporary) throws Exception {
         Nginx nginx =
                 begun(new Nginx(temporary.resolve("nginx"), shared.address(), Optional.empty()));
         return "http://127.0.0.1:" + nginx.port() + Nginx.PREFIX;
@@ -21,7 +21,7 @@ final class ConsoleBehindNginxTest extends ConsoleTest {
     @Test
     void aLoginWorksBehindTlsTerminationWithLargeCookies(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
-                BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
+                TestBroker broker = TestBroker.in(folder.resolve("data"))) {
             SecureFiles files = SecureFiles.secure(folder.resolve("security"), broker);
             broker.flag("--tls", "optional").flag("--plain-without-tls=true").start();
             try (Nginx nginx =
@@ -46,7 +46,7 @@ final class ConsoleBehindNginxTest extends ConsoleTest {
     @Test
     void overPlainHttpCommandsNeedTheProxysUrl(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
-                BrokerProcess broker = BrokerProcess.in(folder.resolve("data"));
+                TestBroker broker = TestBroker.in(folder.resolve("data"));
                 Nginx nginx =
                         new Nginx(folder.resolve("nginx"), broker.address(), Optional.empty())) {
             String site = "http://foreign.test:" + nginx.port() + Nginx.PREFIX;

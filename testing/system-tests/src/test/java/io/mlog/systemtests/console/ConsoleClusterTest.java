@@ -4,7 +4,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.RecordFilter;
-import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ final class ConsoleClusterTest {
     @Test
     void theBrokersPageShowsThePlanAndTheDisks(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
-                ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+                TestCluster cluster = TestCluster.in(folder, 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
             cluster.start();
             admin.createTopic("events", 12, 3, Map.of());
@@ -44,7 +44,7 @@ final class ConsoleClusterTest {
     @Test
     void everyRecordIsFoundOnceAndADeadBrokerIsOneFinding(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
-                ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+                TestCluster cluster = TestCluster.in(folder, 3, node -> node == 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
 
             cluster.start();
@@ -59,7 +59,7 @@ final class ConsoleClusterTest {
                     .follow("Overview")
                     .see("No issues found");
 
-            cluster.node(3).kill9();
+            cluster.process(3).kill9();
 
             browser.see(
                             "1 partition cannot be read or written; a replica is out of sync in 6 partitions")

@@ -8,9 +8,9 @@ import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ final class ConsoleLoginTest {
     @Test
     void theConsoleActsAsTheBrowsersUser(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
-                BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
+                TestBroker broker = TestBroker.in(folder.resolve("data"))) {
             SecureFiles files = SecureFiles.secure(folder.resolve("security"), broker);
             broker.start();
             fill(files);
@@ -60,9 +60,7 @@ final class ConsoleLoginTest {
             browser.open("/brokers?name=node-1").see("cluster-key").miss(files.clusterKey());
 
             assertThat(broker.http("/status").statusCode()).isEqualTo(403);
-            assertThat(broker.process().output())
-                    .contains("\"who\":\"User:alice\"")
-                    .doesNotContain(PASSWORD);
+            assertThat(broker.output()).contains("\"who\":\"User:alice\"").doesNotContain(PASSWORD);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -35,7 +36,7 @@ final class ConsoleRestartTest {
         }
     }
 
-    private static void write(BrokerProcess broker, String value) throws Exception {
+    private static void write(TestBroker broker, String value) throws Exception {
         try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
             producer.send(new ProducerRecord<>("live", value.getBytes(UTF_8))).get();
         }

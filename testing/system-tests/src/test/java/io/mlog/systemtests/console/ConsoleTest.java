@@ -28,7 +28,9 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest
 class ConsoleTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Set<String> SHARED =
@@ -568,8 +571,8 @@ class ConsoleTest {
 
     @Test
     void aReadOnlyConsoleOffersAndTakesNoCommand() throws Exception {
-        try (BrokerProcess guarded =
-                BrokerProcess.in(folder.resolve("guarded")).flag("--console", "read")) {
+        try (TestBroker guarded =
+                TestBroker.in(folder.resolve("guarded")).flag("--console", "read")) {
             guarded.start();
             browser.visit("http://" + guarded.address())
                     .see("read-only")
@@ -646,7 +649,7 @@ class ConsoleTest {
     }
 
     /** The address at which the browser reaches the shared broker. */
-    String siteOf(BrokerProcess shared, Path temporary) throws Exception {
+    String siteOf(TestBroker shared, Path temporary) throws Exception {
         return "http://" + shared.address();
     }
 

@@ -10,7 +10,7 @@ import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class DailyTasksTest {
     private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
 
     private static Browser browser;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static AdminClient admin;
     private static Registry registry;
 
@@ -40,7 +40,7 @@ final class DailyTasksTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         browser = new Browser();
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.start();
         admin = AdminClient.connect(broker.address());
         registry = new Registry(admin.schemas());
@@ -62,7 +62,7 @@ final class DailyTasksTest {
     @AfterAll
     static void stop() throws Exception {
         try (Browser _ = browser;
-                BrokerProcess _ = broker;
+                TestBroker _ = broker;
                 AdminClient _ = admin) {
             // Closes those that have started.
         }

@@ -9,7 +9,7 @@ import io.mlog.client.StartAt;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class LargeConsoleTest {
     @Test
     void manyPartitionsAreASmallOverviewAndCanBeSearched(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
-                BrokerProcess large = BrokerProcess.in(folder.resolve("large"));
+                TestBroker large = TestBroker.in(folder.resolve("large"));
                 AdminClient its = AdminClient.connect(large.address())) {
             large.start();
             its.createTopic("wide", Math.min(PARTITIONS, 1000), 1, Map.of());

@@ -9,10 +9,10 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -44,13 +44,13 @@ final class RecordListTest {
 
     @AutoClose private Browser browser;
     @AutoClose private AdminClient admin;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private String site;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         browser = new Browser();
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.flag("--http-hosts", "foreign.test").start();
         site = "http://" + broker.address();
         admin = AdminClient.connect(broker.address());

@@ -8,11 +8,11 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.NewRecord;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class RemoteStoreOutageTest {
 
     private Path store;
     private Path hiddenStore;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
@@ -44,7 +44,7 @@ final class RemoteStoreOutageTest {
         store = Files.createDirectory(folder.resolve("store"));
         hiddenStore = folder.resolve("hidden");
         broker =
-                BrokerProcess.in(folder.resolve("data"))
+                TestBroker.in(folder.resolve("data"))
                         .flag("--remote-store", "file://" + store)
                         .flag("--remote-upload-ms", "300")
                         .flag("--retention-check-interval-ms", "100")

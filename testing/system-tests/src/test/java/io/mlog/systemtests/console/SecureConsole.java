@@ -8,13 +8,13 @@ import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.Checkout;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Logins;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class SecureConsole implements AutoCloseable {
     static final String READER_PASSWORD = "the password of alice";
     static final Duration LIMIT = Duration.ofSeconds(60);
 
-    final ClusterProcesses cluster;
+    final TestCluster cluster;
     final SecureFiles files;
     final AdminClient admin;
 
@@ -46,7 +46,7 @@ final class SecureConsole implements AutoCloseable {
         boolean started = false;
         try {
             browser = begun(new Browser());
-            cluster = begun(ClusterProcesses.in(folder, 3));
+            cluster = begun(TestCluster.in(folder, 3));
             Logins logins = begun(Logins.securing(folder.resolve("security"), cluster));
             files = logins.files();
             cluster.start();

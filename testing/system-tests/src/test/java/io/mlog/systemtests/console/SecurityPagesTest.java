@@ -11,6 +11,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
 import io.mlog.protocol.ListQuotas;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest
 final class SecurityPagesTest {
     private static final String DENIED = "User:alice is not allowed";
 
@@ -81,7 +83,7 @@ final class SecurityPagesTest {
                 .play("closed")
                 .miss("bob");
         assertThat(admin.listUsers()).noneMatch(user -> user.name().equals("bob"));
-        assertThat(console.cluster.node(1).process().output())
+        assertThat(console.cluster.node(1).output())
                 .contains("\"on\":\"user bob\"")
                 .doesNotContain("one & ä");
     }

@@ -18,11 +18,11 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.services.Frontends;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,12 +48,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ShareGroupDiagnosisTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private BrokerProcess broker;
+    private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.start();
         admin = AdminClient.connect(broker.address());
     }

@@ -9,6 +9,7 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
+import io.mlog.systemtests.harness.LongTest;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest
 final class TopicPagesTest {
     private static final String DENIED = "User:alice is not allowed";
 

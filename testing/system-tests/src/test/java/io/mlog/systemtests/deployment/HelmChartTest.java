@@ -14,6 +14,7 @@ import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.Tools;
 import java.net.URI;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest
 final class HelmChartTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int PODS = 32;

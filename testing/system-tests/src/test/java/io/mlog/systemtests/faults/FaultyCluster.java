@@ -203,12 +203,12 @@ public final class FaultyCluster implements AutoCloseable {
 
     /** Stops a node's threads; its connections stay, and nothing answers on them. */
     public void pause(int node) throws IOException, InterruptedException {
-        node(node).process().signal("STOP");
+        node(node).pause();
     }
 
     /** Lets it go on. */
     public void resume(int node) throws IOException, InterruptedException {
-        node(node).process().signal("CONT");
+        node(node).resume();
     }
 
     /** Resets all connections of a node, those of clients too, and returns how many. */
@@ -266,6 +266,11 @@ public final class FaultyCluster implements AutoCloseable {
     /** What the nodes say of the cluster. */
     public ClusterView view() {
         return new ClusterView(processes);
+    }
+
+    /** Waits until the running nodes have converged. The network between them must be healed. */
+    public void awaitConverged() {
+        processes.awaitConverged();
     }
 
     /** Keeps what the brokers log, in a file for each in this folder. */

@@ -40,7 +40,7 @@ class CutOffCoordinatorTest {
     void aCommittedOffsetNeverGoesBack() throws Exception {
         call(1, "{\"id\":1,\"type\":\"CreateTopic\",\"topic\":\"orders\"}");
         Await.until(LIMIT, "the first commit", () -> commitsAnywhere(1));
-        cluster.view().awaitAllInSync(LIMIT, 1, "__consumer_offsets");
+        cluster.awaitConverged();
         int old = awaitCoordinatorWithOffset(1);
 
         cluster.network().isolate(old);

@@ -131,7 +131,7 @@ class GroupsUnderFireTest {
                 "coordinator node-%d killed: every partition processed again after %d ms at most, node-%d coordinates%n",
                 node, pause.toMillis(), now);
         cluster.startAgain(List.of(node));
-        cluster.awaitInSync(now, "__consumer_offsets", NODES);
+        cluster.awaitConverged();
         return pause;
     }
 

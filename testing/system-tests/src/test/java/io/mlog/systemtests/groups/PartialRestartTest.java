@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ClusterProcesses;
-import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaConnection;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +52,7 @@ class PartialRestartTest {
                                 .get();
                     }
                 }
-                new ClusterView(cluster).awaitAllInSync(LIMIT, 1, "__consumer_offsets");
+                cluster.awaitConverged();
                 // Without waiting for each exit, so that the controller cannot shrink an ISR.
                 IntStream.rangeClosed(1, 5).forEach(node -> cluster.node(node).process().kill());
                 IntStream.rangeClosed(1, 5).forEach(node -> cluster.node(node).kill9());
@@ -74,7 +74,7 @@ class PartialRestartTest {
     }
 
     /** Asks the first {@code brokers} brokers for every group's offset. */
-    private int servedGroups(ClusterProcesses cluster, int brokers) throws IOException {
+    private int servedGroups(TestCluster cluster, int brokers) throws IOException {
         var topic =
                 new OffsetFetchRequestData.OffsetFetchRequestTopic()
                         .setName(ORDERS.topic())

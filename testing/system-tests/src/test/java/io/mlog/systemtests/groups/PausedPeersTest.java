@@ -75,8 +75,8 @@ class PausedPeersTest {
                 assertThat(consumer.out().lastLine()).isEqualTo("second");
 
                 // The consumer's request can overtake a resignation that waited for the quorum.
+                cluster.awaitConverged();
                 for (int node = 1; node <= cluster.size(); node++) {
-                    view.awaitAllInSync(LIMIT, node, InternalTopics.CONSUMER_OFFSETS);
                     assertThat(view.coordinatorEpoch(node, InternalTopics.CONSUMER_OFFSETS, GROUP))
                             .as("the coordinator's leader epoch on node-%d", node)
                             .isEqualTo(epoch);

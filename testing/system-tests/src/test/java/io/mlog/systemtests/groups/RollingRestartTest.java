@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ class RollingRestartTest {
     @Test
     @Timeout(480)
     void groupsOfBothProtocolsGoOnCommitting() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+        try (TestCluster cluster = TestCluster.in(folder, 3)) {
             cluster.start();
             try (Admin admin = KafkaClients.admin(cluster.addresses())) {
                 admin.createTopics(List.of(new NewTopic("orders", 1, (short) 3))).all().get();
@@ -45,7 +45,7 @@ class RollingRestartTest {
             try (Committer classic = new Committer(cluster.addresses(), Protocol.CLASSIC);
                     Committer kip848 = new Committer(cluster.addresses(), Protocol.KIP_848)) {
                 for (int node = 1; node <= cluster.size(); node++) {
-                    BrokerProcess broker = cluster.node(node);
+                    TestBroker broker = cluster.node(node);
                     Await.until(
                             LIMIT,
                             "the others to do without node " + node,

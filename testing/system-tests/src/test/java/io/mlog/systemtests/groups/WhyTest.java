@@ -108,7 +108,7 @@ class WhyTest {
                     LIMIT,
                     "the first record to be committed",
                     () -> why(admin, partition).contains("committed and readable up to offset 1"));
-            cluster.node(follower).process().signal("STOP");
+            cluster.node(follower).pause();
             try {
                 write(producer, "copied", 10);
                 assertThat(why(admin, partition))
@@ -125,10 +125,10 @@ class WhyTest {
                         "node-" + follower + " is not in sync: the broker is ",
                         "The log has 11 records, committed and readable up to offset 11");
             } finally {
-                cluster.node(follower).process().signal("CONT");
+                cluster.node(follower).resume();
             }
         }
-        cluster.awaitInSync(leader, "copied", NODES);
+        cluster.awaitConverged();
     }
 
     private static String why(AdminClient admin, TopicPartition partition) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.cost.Cost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -78,7 +79,9 @@ public final class ApacheKafka implements AutoCloseable {
         if (kafka == null) {
             kafka = in(Files.createTempDirectory("kafka"), release, 1);
             Runtime.getRuntime().addShutdownHook(new Thread(kafka::discard));
-            kafka.start().shared = true;
+            try (var _ = new Cost("(shared Kafka " + release + ")").enter()) {
+                kafka.start().shared = true;
+            }
             SHARED.put(release, kafka);
         }
         return kafka;
@@ -302,6 +305,7 @@ public final class ApacheKafka implements AutoCloseable {
     }
 
     private Child startBroker(Launch java, int broker) throws IOException {
+        Cost.current().ifPresent(Cost::countProcessBroker);
         String file =
                 Files.writeString(
                                 directory.resolve("server-" + broker + ".properties"),

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.scale.cost.Cost;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ public final class Child implements AutoCloseable {
     private Child(Launch launch, Process process, Consumer<String> errLines) {
         this.launch = launch;
         this.process = process;
+        Cost.current().ifPresent(cost -> cost.addOnExit(process));
         pump(process.getErrorStream(), err, errLines);
         if (launch.stdout().isEmpty()) {
             pump(process.getInputStream(), out, _ -> {});

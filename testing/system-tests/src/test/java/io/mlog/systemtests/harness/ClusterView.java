@@ -13,9 +13,9 @@ import org.apache.kafka.common.utils.Utils;
 public final class ClusterView {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final ClusterProcesses cluster;
+    private final TestCluster cluster;
 
-    public ClusterView(ClusterProcesses cluster) {
+    public ClusterView(TestCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -88,14 +88,6 @@ public final class ClusterView {
             }
         }
         return !partitions.isEmpty();
-    }
-
-    /** Waits until every replica of the topic is in sync, as {@code asked} knows. */
-    public void awaitAllInSync(Duration limit, int asked, String topic) {
-        Await.until(
-                limit,
-                "every replica of %s to be in sync, as node-%d knows".formatted(topic, asked),
-                () -> isAllInSync(asked, topic));
     }
 
     /** What every node says of the topic, a line each, for the message of a failure. */

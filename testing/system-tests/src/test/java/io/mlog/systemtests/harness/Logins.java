@@ -72,8 +72,7 @@ public final class Logins implements AutoCloseable {
      * Gives a cluster that has not started the files of {@code mlog security init}, with its
      * further flags.
      */
-    public static Logins securing(Path dir, ClusterProcesses cluster, String... flags)
-            throws Exception {
+    public static Logins securing(Path dir, TestCluster cluster, String... flags) throws Exception {
         SecureFiles files = SecureFiles.secure(dir, cluster, flags);
         for (int node = 1; node <= cluster.size(); node++) {
             cluster.node(node)

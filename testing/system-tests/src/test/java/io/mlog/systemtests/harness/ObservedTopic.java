@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 public final class ObservedTopic implements AutoCloseable {
     private static final int REPLICAS = 3;
 
-    private final ClusterProcesses cluster;
+    private final TestCluster cluster;
     private final ClusterView view;
     private final String name;
     private final List<History> partitions;
@@ -31,7 +31,7 @@ public final class ObservedTopic implements AutoCloseable {
     private final List<Integer> partitionOfReader = new ArrayList<>();
     private Optional<KafkaTail> tail = Optional.empty();
 
-    private ObservedTopic(ClusterProcesses cluster, String name, List<History> partitions) {
+    private ObservedTopic(TestCluster cluster, String name, List<History> partitions) {
         this.cluster = cluster;
         this.view = new ClusterView(cluster);
         this.name = name;
@@ -39,7 +39,7 @@ public final class ObservedTopic implements AutoCloseable {
     }
 
     /** Creates the topic. */
-    public static ObservedTopic create(ClusterProcesses cluster, String name, int partitions)
+    public static ObservedTopic create(TestCluster cluster, String name, int partitions)
             throws IOException {
         String answer =
                 JsonRpc.call(
@@ -132,9 +132,7 @@ public final class ObservedTopic implements AutoCloseable {
         for (SteadyWriter writer : writers) {
             writer.finish();
         }
-        for (int node = 1; node <= cluster.size(); node++) {
-            view.awaitAllInSync(limit, node, name);
-        }
+        cluster.awaitConverged();
         List<Violation> found = new ArrayList<>();
         for (int partition = 0; partition < partitions.size(); partition++) {
             long end = awaitEnd(limit, partition);

@@ -177,9 +177,10 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     /** Lets every later start of the broker use this prefix as its remote store. */
-    public BrokerProcess configure(BrokerProcess broker, String prefix) {
+    public <B extends TestBroker> B configure(B broker, String prefix) {
         environment(WRITER).forEach(broker::environment);
-        return broker.environment("MLOG_REMOTE_STORE", url(prefix));
+        broker.environment("MLOG_REMOTE_STORE", url(prefix));
+        return broker;
     }
 
     /** The same command with the variables of {@link #environment}. */

@@ -58,14 +58,14 @@ public record SecureFiles(Path dir, List<Integer> ports) {
     }
 
     /** Lets every later start of the broker have TLS, logins and ACLs; its flags win over that. */
-    public static SecureFiles secure(Path dir, BrokerProcess broker) throws Exception {
+    public static SecureFiles secure(Path dir, TestBroker broker) throws Exception {
         SecureFiles files = init(dir, List.of(broker.rpcPort()));
         broker.flag("--config", files.nodeConfig(1).toString());
         return files;
     }
 
     /** The same for all brokers of a cluster. */
-    public static SecureFiles secure(Path dir, ClusterProcesses cluster, String... flags)
+    public static SecureFiles secure(Path dir, TestCluster cluster, String... flags)
             throws Exception {
         SecureFiles files =
                 init(

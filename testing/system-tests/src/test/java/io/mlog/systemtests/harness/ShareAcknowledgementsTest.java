@@ -88,7 +88,7 @@ final class ShareAcknowledgementsTest {
         assertThat(confirmed).as("a confirmed acknowledgement").isTrue();
     }
 
-    private static void createQueue(ClusterProcesses cluster) throws Exception {
+    private static void createQueue(TestCluster cluster) throws Exception {
         try (Admin admin = KafkaClients.admin(cluster.addresses())) {
             NewTopic topic = new NewTopic(TOPIC, 1, (short) cluster.size());
             admin.createTopics(List.of(topic)).all().get();
@@ -105,7 +105,7 @@ final class ShareAcknowledgementsTest {
                                 .with("--set", "share.auto.offset.reset=earliest")
                                 .with("--set", "share.record.lock.duration.ms=3s"))
                 .ok();
-        cluster.awaitInSync(1, TOPIC, cluster.size());
+        cluster.awaitConverged();
     }
 
     private static final class Fetches implements ClientTap.Observer {

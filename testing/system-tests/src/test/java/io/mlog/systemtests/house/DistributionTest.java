@@ -9,6 +9,7 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
 import io.mlog.systemtests.harness.TlsBucket;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What {@code make dist} makes of a product that is built, and the targets that need it. {@link
  * InstallationsTest} installs it.
  */
+@LongTest
 class DistributionTest {
     static final List<String> TARGETS =
             List.of(

@@ -14,6 +14,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,7 +61,7 @@ final class RecordRoutesUnderFaultsTest {
             try (AdminClient admin = AdminClient.connect(cluster.addresses())) {
                 admin.createTopic("orders", 1, 3, Map.of());
             }
-            cluster.awaitInSync(1, "orders", 3);
+            cluster.awaitConverged();
             BrokerProcess leader = cluster.node(cluster.leader(1, "orders"));
             Web survivor =
                     Web.of(client, cluster.node(cluster.leader(1, "orders") % 3 + 1).address());
@@ -265,7 +266,7 @@ final class RecordRoutesUnderFaultsTest {
         return reply;
     }
 
-    private static void produceCompressed(BrokerProcess broker, Map<String, Integer> sizes)
+    private static void produceCompressed(TestBroker broker, Map<String, Integer> sizes)
             throws Exception {
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(
@@ -285,7 +286,7 @@ final class RecordRoutesUnderFaultsTest {
         }
     }
 
-    private static Socket stalledFollower(BrokerProcess broker) throws IOException {
+    private static Socket stalledFollower(TestBroker broker) throws IOException {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(2048);
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.rpcPort()));

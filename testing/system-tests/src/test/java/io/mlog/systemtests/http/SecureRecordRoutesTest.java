@@ -11,8 +11,8 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class SecureRecordRoutesTest {
     private static final String PASSWORD = "a password for HTTP";
 
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static AdminClient admin;
     private static HttpClient client;
     private static Web superUser;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        broker = BrokerProcess.in(directory.resolve("data"));
+        broker = TestBroker.in(directory.resolve("data"));
         SecureFiles files = SecureFiles.secure(directory.resolve("security"), broker);
         broker.start();
         admin = AdminClient.connect(files.connection(SecureFiles.ADMIN).build());
@@ -47,10 +47,10 @@ final class SecureRecordRoutesTest {
 
     @AfterAll
     static void stop() {
-        try (BrokerProcess stopped = broker) {
+        try (TestBroker stopped = broker) {
             client.shutdownNow();
             admin.close();
-            assertThat(stopped.process().output()).doesNotContain("ERROR", PASSWORD);
+            assertThat(stopped.output()).doesNotContain("ERROR", PASSWORD);
         }
     }
 
@@ -87,8 +87,7 @@ final class SecureRecordRoutesTest {
         alice.get(records("salaries", "group=payroll")).expect(403);
         alice.post("/v1/groups/payroll/offsets", cursor).expect(403);
         Await.eventually(() ->
-                broker.process()
-                        .output()
+                broker.output()
                         .contains(
                                 "\"who\":\"User:alice\",\"from\":\"127.0.0.1\",\"what\":\"WRITE\",\"on\":\"topic salaries\""));
     }

@@ -139,14 +139,14 @@ final class WorkersInClusterTest {
 
     private static void restart(int node) throws Exception {
         cluster.startAgain(List.of(node));
-        cluster.awaitAllVote();
+        cluster.awaitConverged();
     }
 
     private static void createTopic(String topic, int partitions) {
         try (AdminClient admin = AdminClient.connect(cluster.addresses())) {
             admin.createTopic(topic, partitions, 3, Map.of());
         }
-        cluster.awaitInSync(1, topic, 3);
+        cluster.awaitConverged();
     }
 
     private static Web web(int node) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ApacheKafka;
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +36,7 @@ class AccessCopyTest {
     void additionsAndRemovalsAreCopiedUntilTheCutoverButNeverTheFence(@TempDir Path directory)
             throws Exception {
         try (ApacheKafka kafka = ApacheKafka.in(directory.resolve("kafka")).authorizer().start();
-                BrokerProcess broker = BrokerProcess.in(directory.resolve("mlog"));
+                TestBroker broker = TestBroker.in(directory.resolve("mlog"));
                 Site source = Site.at(kafka.address());
                 Site target = Site.at(broker.address())) {
             broker.start();
@@ -101,7 +101,7 @@ class AccessCopyTest {
             assertThat(target.mlog("acl", "list").ok().out())
                     .contains("both", "stayer", "team", "moved-group")
                     .doesNotContainIgnoringCase("leaver", "deny");
-            assertThat(broker.process().err().text())
+            assertThat(broker.output())
                     .contains("User:leaver from * to READ TOPIC late for link old");
 
             assertThat(target.admin().listTopics().names().get()).doesNotContain("stray");

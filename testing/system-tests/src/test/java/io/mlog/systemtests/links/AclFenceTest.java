@@ -11,10 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ApacheKafka;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ class AclFenceTest {
                                 .authorizer()
                                 .settings("allow.everyone.if.no.acl.found=true")
                                 .start();
-                BrokerProcess broker = BrokerProcess.in(directory.resolve("mlog"));
+                TestBroker broker = TestBroker.in(directory.resolve("mlog"));
                 Site source = Site.at(kafka.address());
                 Site target = Site.at(broker.address())) {
             broker.start();

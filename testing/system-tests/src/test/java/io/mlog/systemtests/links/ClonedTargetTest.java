@@ -10,6 +10,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.restore.BackupStore;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ final class ClonedTargetTest {
     }
 
     private void restoreAndWrite(BackupStore store, Path dataDir) throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(dataDir);
+        try (TestBroker broker = TestBroker.in(dataDir);
                 Site restored = Site.at(broker.address())) {
             broker.flag("--remote-store", store.url()).start();
             assertThat(BackupStore.restore(broker.address(), store.url(), "--yes").ok().err())

@@ -21,6 +21,7 @@ import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.harness.KafkaSink;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kills brokers during the copying and at each step of a cutover, with three on each side. */
 @Tag("scaled")
+@CpuHeavy
 class CutoverFaultsTest {
     private static ApacheKafka kafka;
     private static ClusterProcesses cluster;
@@ -256,7 +258,7 @@ class CutoverFaultsTest {
                         : view.leader(1, name, 0).orElseThrow();
         cluster.node(node).kill9();
         cluster.startAgain(List.of(node));
-        view.awaitAllInSync(LIMIT, node, name);
+        cluster.awaitConverged();
     }
 
     private static int sourceLeader(String topic) throws Exception {

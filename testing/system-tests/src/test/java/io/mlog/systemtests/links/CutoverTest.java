@@ -12,12 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.systemtests.harness.ApacheKafka;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.NumberWriter;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Cutover and failover from Apache Kafka, with both of its fences. */
 class CutoverTest {
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Site target;
     private static Site source;
 
@@ -46,7 +46,7 @@ class CutoverTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         source = Site.at(ApacheKafka.shared().address());
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.start();
         target = Site.at(broker.address());
     }

@@ -7,6 +7,7 @@ import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,12 +91,16 @@ final class DescribeLinkTest {
     }
 
     private static String awaitDescription(SecureFiles files, String text) {
+        // Without a variable, the repeated command needs no process.
+        Path config = files.client(SecureFiles.ADMIN).resolve("client.conf");
+        Launch describe =
+                Launch.bin("mlog", "link", "describe", "old", "--client-config=" + config);
         AtomicReference<String> output = new AtomicReference<>("");
         Await.until(
                 Site.LIMIT,
                 text,
                 () -> {
-                    output.set(files.mlog("link", "describe", "old").ok().out());
+                    output.set(Commands.run(Site.LIMIT, describe).ok().out());
                     return output.toString().contains(text);
                 });
         return output.toString();

@@ -54,7 +54,7 @@ class GroupCopyTest {
     static void start(@TempDir Path directory) throws Exception {
         source = Site.at(ApacheKafka.shared().address());
         cluster = ClusterProcesses.in(directory, 2);
-        cluster.startWithObservers();
+        cluster.start();
         target = Site.at(cluster.addresses());
     }
 

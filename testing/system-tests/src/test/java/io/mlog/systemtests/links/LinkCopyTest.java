@@ -7,6 +7,7 @@ import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
+import io.mlog.systemtests.harness.LongTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Copies from Kafka 4.4, Kafka 2.8 and mlog into one broker with a small heap. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest
 final class LinkCopyTest {
     private static final String COMPACT = "cleanup.policy=compact";
     private static final String ALWAYS_DIRTY = "min.cleanable.dirty.ratio=0.001";

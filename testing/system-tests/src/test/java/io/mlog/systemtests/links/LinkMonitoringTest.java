@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.console.Browser;
 import io.mlog.systemtests.harness.ApacheKafka;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class LinkMonitoringTest {
     private final String topic = Site.unique("orders");
     private final String group = Site.unique("billing");
-    private BrokerProcess broker;
+    private TestBroker broker;
     private Site source;
     private Site target;
 
     @BeforeAll
     void link(@TempDir Path folder) throws Exception {
         source = Site.at(ApacheKafka.shared().address());
-        broker = BrokerProcess.in(folder);
+        broker = TestBroker.in(folder);
         broker.start();
         target = Site.at(broker.address());
         source.createTopic(topic, 2);

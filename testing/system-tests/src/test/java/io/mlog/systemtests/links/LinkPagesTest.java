@@ -6,6 +6,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ final class LinkPagesTest {
     void aMigrationFromKafkaAndItsRollbackDeliverEveryRecordOnce(@TempDir Path folder)
             throws Exception {
         try (ApacheKafka kafkaBroker = ApacheKafka.in(folder.resolve("kafka")).start();
-                BrokerProcess mlogBroker = started(folder.resolve("mlog"));
+                TestBroker mlogBroker = started(TestBroker.in(folder.resolve("mlog")));
                 Site kafka = Site.at(kafkaBroker.address());
                 Site mlog = Site.at(mlogBroker.address())) {
             PrintedCommands page =
@@ -63,8 +64,8 @@ final class LinkPagesTest {
 
     @Test
     void aStandbyTakesOverAndFollowsAgainAfterTheReturn(@TempDir Path folder) throws Exception {
-        try (BrokerProcess first = started(folder.resolve("primary"));
-                BrokerProcess second = started(folder.resolve("standby"));
+        try (BrokerProcess first = started(BrokerProcess.in(folder.resolve("primary")));
+                TestBroker second = started(TestBroker.in(folder.resolve("standby")));
                 Site primary = Site.at(first.address());
                 Site standby = Site.at(second.address())) {
             PrintedCommands page =
@@ -123,8 +124,7 @@ final class LinkPagesTest {
                 .isEqualTo(IntStream.range(from, to).boxed().toList());
     }
 
-    private static BrokerProcess started(Path dataDir) throws Exception {
-        BrokerProcess broker = BrokerProcess.in(dataDir);
+    private static <B extends TestBroker> B started(B broker) throws Exception {
         broker.start();
         return broker;
     }

@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.Closeable;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,7 +34,7 @@ final class ReadOnlyTopicTest {
     @Test
     void onlyTheSourceChangesATopicUntilItIsPromoted(@TempDir Path dir) throws Exception {
         try (BrokerProcess first = BrokerProcess.in(dir.resolve("source"));
-                BrokerProcess second = BrokerProcess.in(dir.resolve("target"))) {
+                TestBroker second = TestBroker.in(dir.resolve("target"))) {
             first.start();
             second.start();
             try (Site source = Site.at(first.address());

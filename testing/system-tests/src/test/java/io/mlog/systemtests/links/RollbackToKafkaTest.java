@@ -9,13 +9,13 @@ import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.clients.KafkaPrograms;
 import io.mlog.systemtests.harness.ApacheKafka;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RollbackToKafkaTest {
     private static final String SCHEMAS = Site.unique("schemas");
 
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Site mlog;
     private static Site kafka;
 
@@ -51,7 +51,7 @@ class RollbackToKafkaTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        broker = BrokerProcess.in(directory).flag("--schemas-topic", SCHEMAS);
+        broker = TestBroker.in(directory).flag("--schemas-topic", SCHEMAS);
         broker.start();
         mlog = Site.at(broker.address());
         kafka = Site.at(ApacheKafka.shared().address());

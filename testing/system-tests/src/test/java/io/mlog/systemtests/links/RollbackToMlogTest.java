@@ -8,11 +8,13 @@ import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Logins;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.tiering.StoreDirectory;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.net.URI;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Topics move between mlog clusters and back, after a cutover and after a failover. */
 @Tag("scaled")
+@CpuHeavy
 class RollbackToMlogTest {
     private static ClusterProcesses primaries;
     private static ClusterProcesses standbys;
@@ -416,7 +419,7 @@ class RollbackToMlogTest {
     }
 
     /** Registers a primitive Avro type, and returns the schema ID. */
-    static String register(BrokerProcess broker, String subject, String type) {
+    static String register(TestBroker broker, String subject, String type) {
         HttpRequest request =
                 HttpRequest.newBuilder(
                                 URI.create(

@@ -4,7 +4,7 @@ import static io.mlog.systemtests.links.Site.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,8 +18,8 @@ class SchemaCopyTest {
     @Test
     void theRegistryServesTheSourcesIdsAndNeverReusesOneThatAFailoverLost(@TempDir Path directory)
             throws Exception {
-        try (BrokerProcess primary = BrokerProcess.in(directory.resolve("primary"));
-                BrokerProcess standby = BrokerProcess.in(directory.resolve("standby"));
+        try (TestBroker primary = TestBroker.in(directory.resolve("primary"));
+                TestBroker standby = TestBroker.in(directory.resolve("standby"));
                 Site source = Site.at(primary.address());
                 Site target = Site.at(standby.address())) {
             primary.start();
@@ -57,7 +57,7 @@ class SchemaCopyTest {
     }
 
     /** Registers a primitive Avro type under its own name, and returns the response. */
-    private static String register(BrokerProcess broker, String type) throws Exception {
+    private static String register(TestBroker broker, String type) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(
                             HttpRequest.newBuilder(

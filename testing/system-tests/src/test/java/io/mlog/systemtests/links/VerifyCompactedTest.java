@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ApacheKafka;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ class VerifyCompactedTest {
         String there = name + "-there";
         String here = name + "-here";
         try (Site source = Site.at(ApacheKafka.shared().address());
-                BrokerProcess broker = BrokerProcess.in(directory)) {
+                TestBroker broker = TestBroker.in(directory)) {
             broker.flag("--compaction-check-interval-ms", "100").start();
             try (Site target = Site.at(broker.address())) {
                 fill(source, there);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Every load that once ended a broker with a heap of 256 MB, together, with {@code kill -9} after
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * Prints the longest stall of a well-behaved application.
  */
 @Tag("scaled")
-@ResourceLock(LargeRecords.CLIENT_HEAP)
+@CpuHeavy
 class AllLoadsTest {
     private static final int ROUNDS = Scale.of(1, 2);
     private static final int ABANDONED_GROUPS = Scale.of(2_500, 125_000);

@@ -14,6 +14,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Small requests that grow or take long inside a broker in a container of 512 MiB. */
 @Tag("scaled")
 @Timeout(300)
+@CpuHeavy
 final class ExpansionTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PASSWORD = "a password for HTTP";

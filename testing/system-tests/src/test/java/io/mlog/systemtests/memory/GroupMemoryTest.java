@@ -9,6 +9,7 @@ import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.LongTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups and offsets against the memory limit of a real process. */
+@LongTest
 class GroupMemoryTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

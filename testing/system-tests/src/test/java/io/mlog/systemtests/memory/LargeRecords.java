@@ -19,9 +19,6 @@ import org.apache.kafka.common.TopicPartition;
 final class LargeRecords {
     static final int MB = 1_000_000;
 
-    /** A lock for tests whose clients need a large part of the heap of the test process. */
-    static final String CLIENT_HEAP = "client heap";
-
     /** A compacted topic whose segments close at once. */
     static final Map<String, String> COMPACTED =
             Map.of(

@@ -6,6 +6,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.memory.ShortLivedProducers.Result;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Producer state on a real broker with a small heap. */
 @Timeout(360)
+@LongTest
 class ProducerMemoryTest {
     private static final int PARTITIONS = 100;
 

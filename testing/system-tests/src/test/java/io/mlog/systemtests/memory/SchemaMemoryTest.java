@@ -15,6 +15,7 @@ import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.restore.BackupStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Brokers in small containers serve more schemas of 3.4 KB than fit into their memory. */
 @Tag("scaled")
 @Timeout(1200)
+@LongTest
 class SchemaMemoryTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -136,7 +138,7 @@ class SchemaMemoryTest {
                                         == MIRRORED);
             }
             store.awaitBackup(cluster.addresses(), Set.of());
-            cluster.awaitInSync(1, TOPIC, 2);
+            cluster.awaitConverged();
             int killed = cluster.leader(1, TOPIC);
             int other = 1 + killed % 3;
             cluster.node(killed).kill9();

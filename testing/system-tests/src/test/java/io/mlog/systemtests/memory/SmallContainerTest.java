@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.RawConnection;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,11 +27,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Downloads and network buffers in a container of 512 MiB, with the whole heap resident. */
 @Timeout(300)
-@ResourceLock(LargeRecords.CLIENT_HEAP)
+@CpuHeavy
 class SmallContainerTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -115,9 +115,9 @@ class SmallContainerTest {
         for (int i = 0; i < 1_500; i++) {
             connect().send(beginning);
         }
-        broker.process().signal("STOP");
+        broker.pause();
         closeIdle();
-        broker.process().signal("CONT");
+        broker.resume();
 
         assertThat(LargeWrite.ofKafka("large", MB).sendKafka(broker.rpcPort())).isZero();
         assertThat(broker.http("/metrics").body()).contains("reason=\"no_memory\"} 0");

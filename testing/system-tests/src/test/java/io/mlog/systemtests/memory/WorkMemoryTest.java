@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -26,11 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Short-lived work on a real broker with a heap of 256 MB streams or waits for its turn. */
 @Timeout(420)
-@ResourceLock(LargeRecords.CLIENT_HEAP)
+@CpuHeavy
 class WorkMemoryTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

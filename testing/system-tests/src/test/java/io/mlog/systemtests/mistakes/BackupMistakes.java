@@ -6,11 +6,12 @@ import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.systemtests.restore.BackupStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ abstract class BackupMistakes {
     private static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true");
 
     @TempDir Path directory;
-    private final List<BrokerProcess> brokers = new ArrayList<>();
+    private final List<TestBroker> brokers = new ArrayList<>();
     private BackupStore store;
     private String warnings = "";
 
@@ -58,12 +59,12 @@ abstract class BackupMistakes {
 
     @AfterEach
     void stop() {
-        brokers.forEach(BrokerProcess::close);
+        brokers.forEach(TestBroker::close);
     }
 
     @Test
     void aTopicCreatedJustBeforeACleanStopIsRestored() throws Exception {
-        BrokerProcess source = start("source", RARELY);
+        TestBroker source = start("source", RARELY);
         fill(source.address(), 1);
 
         source.stop();
@@ -83,8 +84,8 @@ abstract class BackupMistakes {
 
     @Test
     void anOfflinePartitionIsNamedWhileTheBackupOfGroupsWaitsForIt() throws Exception {
-        try (ClusterProcesses cluster =
-                ClusterProcesses.in(Files.createDirectory(directory.resolve("source")), 3)) {
+        try (TestCluster cluster =
+                TestCluster.in(Files.createDirectory(directory.resolve("source")), 3)) {
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node).flag("--remote-store", store.url(), "--remote-upload-ms", "100");
             }
@@ -104,8 +105,8 @@ abstract class BackupMistakes {
     }
 
     private void stopCluster(int oneByOne) throws Exception {
-        try (ClusterProcesses cluster =
-                        ClusterProcesses.in(Files.createDirectory(directory.resolve("source")), 3);
+        try (TestCluster cluster =
+                        TestCluster.in(Files.createDirectory(directory.resolve("source")), 3);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Integer>> stops = new ArrayList<>();
             for (int node = 1; node <= 3; node++) {
@@ -130,7 +131,7 @@ abstract class BackupMistakes {
 
     @Test
     void anUnreachableStoreFailsTheCommandButNotTheStop() throws Exception {
-        BrokerProcess source = start("source", RARELY);
+        TestBroker source = start("source", RARELY);
         mlog(source, "cluster", "backup").ok();
         Path away = Files.move(store.root(), directory.resolve("away"));
         Files.createFile(store.root());
@@ -149,7 +150,7 @@ abstract class BackupMistakes {
 
     @Test
     void theCommandSavesWhatWasAcknowledgedAndNamesTheRest() throws Exception {
-        BrokerProcess source = start("source", RARELY);
+        BrokerProcess source = start(BrokerProcess.in(directory.resolve("source")), RARELY);
         fill(source.address(), 1);
         create(source.address(), "scratch", 1, Map.of());
         create(
@@ -173,7 +174,7 @@ abstract class BackupMistakes {
 
     @Test
     void restoredGroupStateIsNotAheadOfRestoredOutput() throws Exception {
-        BrokerProcess source = start("source", "100");
+        TestBroker source = start("source", "100");
         String address = source.address();
         Why why = new Why(address);
         fill(address, 1);
@@ -262,7 +263,7 @@ abstract class BackupMistakes {
 
     @Test
     void theCommandFailsWhileTheStoreLacksObjects() throws Exception {
-        BrokerProcess source = start("source", "100");
+        TestBroker source = start("source", "100");
         String address = source.address();
         create(
                 address,
@@ -334,7 +335,7 @@ abstract class BackupMistakes {
         return offsets.first();
     }
 
-    private static void commitUntilCompacted(BrokerProcess broker, long offset) {
+    private static void commitUntilCompacted(TestBroker broker, long offset) {
         try (Admin admin = KafkaClients.admin(broker.address())) {
             var large = Map.of(ORDERS, new OffsetAndMetadata(offset, "x".repeat(4000)));
             Await.until(
@@ -381,8 +382,11 @@ abstract class BackupMistakes {
         return address;
     }
 
-    private BrokerProcess start(String name, String uploadMs) throws Exception {
-        BrokerProcess broker = BrokerProcess.in(directory.resolve(name));
+    private TestBroker start(String name, String uploadMs) throws Exception {
+        return start(TestBroker.in(directory.resolve(name)), uploadMs);
+    }
+
+    private <B extends TestBroker> B start(B broker, String uploadMs) throws Exception {
         brokers.add(broker);
         broker.flag("--remote-store", store.url(), "--remote-upload-ms", uploadMs)
                 .flag(
@@ -436,7 +440,7 @@ abstract class BackupMistakes {
         }
     }
 
-    private static double metric(BrokerProcess broker, String name) throws Exception {
+    private static double metric(TestBroker broker, String name) throws Exception {
         return broker.http("/metrics")
                 .body()
                 .lines()
@@ -446,7 +450,7 @@ abstract class BackupMistakes {
                 .orElseThrow();
     }
 
-    private static Ran mlog(BrokerProcess broker, String... arguments) throws Exception {
+    private static Ran mlog(TestBroker broker, String... arguments) throws Exception {
         return Commands.run(LIMIT, Launch.bin("mlog", arguments).with("-b", broker.address()));
     }
 }

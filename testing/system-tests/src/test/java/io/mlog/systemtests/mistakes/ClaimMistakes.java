@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.restore.BackupStore;
 import io.mlog.tiering.backup.Backup;
 import java.io.IOException;
@@ -42,7 +43,7 @@ abstract class ClaimMistakes {
     private static final String ON_S3 = "s3";
 
     @TempDir Path directory;
-    private final List<BrokerProcess> brokers = new ArrayList<>();
+    private final List<TestBroker> brokers = new ArrayList<>();
     private TestStore store;
     private BrokerProcess source;
     private String sourceId;
@@ -50,7 +51,7 @@ abstract class ClaimMistakes {
     @BeforeEach
     void fillTheSource(SeaweedFs server, TestInfo test) throws Exception {
         store = test.getTags().contains(ON_S3) ? TestStore.on(server) : TestStore.in(directory);
-        source = start("source");
+        source = start(BrokerProcess.in(directory.resolve("source")));
         try (Admin admin = KafkaClients.admin(source.address());
                 var producer = KafkaClients.producer(source.address(), Map.of())) {
             Map<String, String> tiered =
@@ -78,7 +79,7 @@ abstract class ClaimMistakes {
 
     @AfterEach
     void stop() throws IOException {
-        brokers.forEach(BrokerProcess::close);
+        brokers.forEach(TestBroker::close);
         store.close();
     }
 
@@ -86,7 +87,7 @@ abstract class ClaimMistakes {
     @Tag(ON_S3)
     void aSourceThatReturnsKeepsTheRecordsOfTheRestoredCluster() throws Exception {
         source.kill9();
-        BrokerProcess restored = restored("restored");
+        TestBroker restored = restored("restored");
         source.start();
 
         deleteTopicAndCollect(source);
@@ -97,7 +98,7 @@ abstract class ClaimMistakes {
 
     @Test
     void aTakeOverKeepsTheRecordsOfASourceThatStillRuns() throws Exception {
-        BrokerProcess drill = restored("drill");
+        TestBroker drill = restored("drill");
         awaitRound(source, "after-the-restore");
         restore(drill, "--yes", "--take-over").ok();
 
@@ -111,8 +112,8 @@ abstract class ClaimMistakes {
     @Test
     void aTakeOverKeepsTheRecordsOfAnotherRestoredCluster() throws Exception {
         source.kill9();
-        BrokerProcess other = restored("other");
-        BrokerProcess heir = start("heir");
+        TestBroker other = restored("other");
+        TestBroker heir = start("heir");
         restore(heir, "--yes", "--take-over").ok();
 
         deleteTopicAndCollect(heir);
@@ -125,7 +126,7 @@ abstract class ClaimMistakes {
     @Tag(ON_S3)
     void aDryRunFailsIfALifecycleRuleHasDeletedObjects() throws Exception {
         source.kill9();
-        BrokerProcess empty = start("empty");
+        TestBroker empty = start("empty");
         restore(empty, "--dry-run").ok();
         store.lose(sourceId + "/logs/", ".data");
 
@@ -135,24 +136,27 @@ abstract class ClaimMistakes {
         assertThat(ran.err()).contains("orders-0 is incomplete", "--without-records orders:0");
     }
 
-    private BrokerProcess start(String name) throws Exception {
-        BrokerProcess broker = BrokerProcess.in(directory.resolve(name));
+    private TestBroker start(String name) throws Exception {
+        return start(TestBroker.in(directory.resolve(name)));
+    }
+
+    private <B extends TestBroker> B start(B broker) throws Exception {
         brokers.add(broker);
         store.configure(broker).start();
         return broker;
     }
 
-    private BrokerProcess restored(String name) throws Exception {
-        BrokerProcess broker = start(name);
+    private TestBroker restored(String name) throws Exception {
+        TestBroker broker = start(name);
         restore(broker, "--yes").ok();
         return broker;
     }
 
-    private Ran restore(BrokerProcess broker, String... flags) throws Exception {
+    private Ran restore(TestBroker broker, String... flags) throws Exception {
         return BackupStore.restore(broker.address(), store.url() + "/" + sourceId, flags);
     }
 
-    private void deleteTopicAndCollect(BrokerProcess broker) throws Exception {
+    private void deleteTopicAndCollect(TestBroker broker) throws Exception {
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             admin.deleteTopic(TOPIC);
         }
@@ -162,7 +166,7 @@ abstract class ClaimMistakes {
     }
 
     /** Creates a topic, and waits for a round of the collector whose horizon has it. */
-    private void awaitRound(BrokerProcess broker, String topic) throws Exception {
+    private void awaitRound(TestBroker broker, String topic) throws Exception {
         ObjectStore objects = store.objects();
         try (Admin admin = KafkaClients.admin(broker.address())) {
             String cluster = admin.describeCluster().clusterId().get();
@@ -179,12 +183,12 @@ abstract class ClaimMistakes {
         }
     }
 
-    private void assertServes(BrokerProcess broker) throws IOException {
+    private void assertServes(TestBroker broker) throws IOException {
         assertThat(dataOfSource()).as("the only copy of the records").isNotEmpty();
         assertThat(KafkaClients.readAll(broker.address(), TOPIC)).hasSize(RECORDS);
     }
 
-    private Finding release(BrokerProcess broker, String cause) throws Exception {
+    private Finding release(TestBroker broker, String cause) throws Exception {
         Why why = new Why(broker.address());
         Finding finding = why.await(cause);
         why.run(finding, "mlog remote release").ok();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
-import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,17 +29,17 @@ abstract class GrowthMistakes {
 
     @Test
     void schemasSurviveTheFirstBrokersDiskAndTheMissingDiskCanReturn() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+        try (TestCluster cluster = TestCluster.in(folder, 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses().split(","))) {
-            BrokerProcess first = cluster.node(1);
-            first.start(first.launch().with("--bootstrap"));
+            TestBroker first = cluster.node(1);
+            first.start("--bootstrap");
             assertThat(register(admin, "cities", "string")).startsWith("{\"id\":1,");
             admin.createTopic("single");
             Workload workload = new Workload(first.address());
             workload.write("single", 0, 10);
             cluster.startAgain(List.of(2, 3));
-            cluster.awaitAllVote();
-            cluster.awaitInSync(1, SCHEMAS, 3);
+            Await.until(LIMIT, "more replicas", () -> cluster.view().inSync(1, SCHEMAS, 0) == 3);
+            cluster.awaitConverged();
 
             first.stop();
             Await.until(
@@ -76,19 +76,19 @@ abstract class GrowthMistakes {
             assertThat(admin.schemas().call("GET", "/schemas/ids/1", "").body()).contains("string");
             assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
 
-            cluster.awaitAllVote();
+            cluster.awaitConverged();
             first.stop();
             Folders.delete(first.dataDir());
             Files.move(unmounted, first.dataDir());
             first.start();
             workload.assertHas("single", 10);
-            cluster.awaitAllVote();
+            cluster.awaitConverged();
         }
     }
 
     @Test
     void aDeletedSchemasTopicIsReportedAndItsIdsAreNotReused() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder);
+        try (TestBroker broker = TestBroker.in(folder);
                 AdminClient admin = AdminClient.connect(broker.address())) {
             broker.start();
             register(admin, "cities", "string");

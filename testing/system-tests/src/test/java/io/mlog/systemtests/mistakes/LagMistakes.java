@@ -15,6 +15,7 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.restore.BackupStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,7 +104,7 @@ abstract class LagMistakes {
     }
 
     /** The groups are at offset 4, and the untiered topic has only its 10 new records. */
-    private static void assertCounts(BrokerProcess broker, long records) throws Exception {
+    private static void assertCounts(TestBroker broker, long records) throws Exception {
         long lag = records - 4;
         long total = 2 * lag + 10;
         try (AdminClient admin = AdminClient.connect(broker.address());
@@ -147,7 +148,7 @@ abstract class LagMistakes {
                 .toList();
     }
 
-    private static void awaitLagMetrics(BrokerProcess broker, long lag) {
+    private static void awaitLagMetrics(TestBroker broker, long lag) {
         for (String topic : TOPICS) {
             String sample =
                     "mlog_group_lag_records{group=\"job\",partition=\"0\",topic=\"%s\"} %d.0\n"
@@ -156,11 +157,11 @@ abstract class LagMistakes {
         }
     }
 
-    private static void awaitSample(BrokerProcess broker, String sample) {
+    private static void awaitSample(TestBroker broker, String sample) {
         Await.until(LIMIT, sample, () -> broker.http("/metrics").body().contains(sample));
     }
 
-    private static void fill(BrokerProcess broker) throws Exception {
+    private static void fill(TestBroker broker) throws Exception {
         try (AdminClient admin = AdminClient.connect(broker.address());
                 Admin kafka = KafkaClients.admin(broker.address())) {
             admin.createTopic("orders", 1, 1, Map.of("remote.storage.enable", "true"));
@@ -177,7 +178,7 @@ abstract class LagMistakes {
         }
     }
 
-    private static void produce(BrokerProcess broker) throws Exception {
+    private static void produce(TestBroker broker) throws Exception {
         try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
             for (String topic : TOPICS) {
                 for (int i = 0; i < 10; i++) {
@@ -190,7 +191,7 @@ abstract class LagMistakes {
     }
 
     /** Returns the cluster ID. */
-    private static String backUp(BrokerProcess broker) throws Exception {
+    private static String backUp(TestBroker broker) throws Exception {
         mlog(broker, "cluster", "backup");
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             return admin.describeCluster().clusterId();
@@ -201,7 +202,7 @@ abstract class LagMistakes {
         return BrokerProcess.in(directory.resolve(name)).flag("--remote-store", store);
     }
 
-    private static String mlog(BrokerProcess broker, String... arguments) throws Exception {
+    private static String mlog(TestBroker broker, String... arguments) throws Exception {
         return Commands.run(LIMIT, Launch.bin("mlog", arguments).with("-b", broker.address()))
                 .ok()
                 .out();

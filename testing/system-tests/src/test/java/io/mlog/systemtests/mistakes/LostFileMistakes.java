@@ -6,6 +6,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,8 +47,7 @@ abstract class LostFileMistakes {
 
     @Test
     void aDeletedPartitionDirectoryIsReported() throws Exception {
-        try (BrokerProcess broker =
-                BrokerProcess.in(directory).flag("--create-topics", "orders,audit")) {
+        try (TestBroker broker = TestBroker.in(directory).flag("--create-topics", "orders,audit")) {
             broker.start();
             Workload workload = new Workload(broker.address());
             workload.write("orders", 0, 10);
@@ -64,7 +64,7 @@ abstract class LostFileMistakes {
 
     @Test
     void aSegmentThatARepairEmptiedBeforeItsFirstCheckpointIsReported() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory).flag("--create-topics", "orders")) {
+        try (TestBroker broker = TestBroker.in(directory).flag("--create-topics", "orders")) {
             broker.start();
             broker.stop();
             // This is what e2fsck leaves: the file keeps its size and loses its blocks.
@@ -78,7 +78,7 @@ abstract class LostFileMistakes {
         }
     }
 
-    private static void acknowledgeLoss(BrokerProcess broker, String cause) throws Exception {
+    private static void acknowledgeLoss(TestBroker broker, String cause) throws Exception {
         Why why = new Why(broker.address());
         Finding loss = why.await("RECORDS_LOST");
         assertThat(loss.sentence()).contains(cause);

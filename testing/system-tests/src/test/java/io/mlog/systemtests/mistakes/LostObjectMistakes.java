@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
 import io.mlog.systemtests.tiering.Numbered;
 import io.mlog.systemtests.tiering.StoreDirectory;
@@ -38,7 +39,7 @@ abstract class LostObjectMistakes {
     void objectsThatALifecycleRuleDeletesAreUploadedAgainOrReported(
             SeaweedFs server, @TempDir Path directory) throws Exception {
         try (TestStore store = TestStore.on(server);
-                BrokerProcess broker = store.configure(BrokerProcess.in(directory));
+                TestBroker broker = store.configure(TestBroker.in(directory));
                 Admin admin = KafkaClients.admin(broker.address())) {
             broker.start();
             TieredTopic topic = TieredTopic.with(admin, "orders", List.of(1), TIERED);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Survey;
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,7 @@ abstract class NoMistakes {
     @Test
     void aHealthyClusterUnderLoadHasNoFinding(@TempDir Path directory) throws Exception {
         Path store = Files.createDirectory(directory.resolve("store"));
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+        try (TestCluster cluster = TestCluster.in(directory, 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node)

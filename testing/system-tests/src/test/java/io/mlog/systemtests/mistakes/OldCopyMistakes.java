@@ -3,10 +3,11 @@ package io.mlog.systemtests.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,10 +28,10 @@ abstract class OldCopyMistakes {
 
     @Test
     void anOldCopyOfTheLastInSyncReplicaDoesNotTruncateTheOthers() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
+        try (TestCluster cluster = TestCluster.in(directory, 3, node -> node == 2)) {
             cluster.start();
-            BrokerProcess restored = cluster.node(2);
-            BrokerProcess follower = cluster.node(3);
+            BrokerProcess restored = cluster.process(2);
+            TestBroker follower = cluster.node(3);
             Workload workload = new Workload(cluster.node(1).address());
             try (Admin admin = KafkaClients.admin(workload.address())) {
                 admin.createTopics(
@@ -45,7 +46,7 @@ abstract class OldCopyMistakes {
             Path copy = directory.resolve("copy");
             Folders.copy(restored.dataDir(), copy);
             restored.start();
-            cluster.awaitInSync(1, "orders", 2);
+            cluster.awaitConverged();
             workload.write("orders", 10, 100);
             follower.stop();
             // This record, which only the lost directory has, ends the follower's eligibility.
@@ -64,7 +65,7 @@ abstract class OldCopyMistakes {
                         .all()
                         .get();
             }
-            cluster.awaitInSync(1, "orders", 2);
+            cluster.awaitConverged();
             workload.assertHas("orders", 100);
         }
     }

@@ -1,17 +1,16 @@
 package io.mlog.systemtests.mistakes;
 
+import io.mlog.systemtests.harness.LongTest;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * No ordinary mistake loses a record of which a copy remains. Where an operator must act, a finding
  * names the cause, and the command that it prints fixes or acknowledges it. Each nested class
- * inherits the cases of one subject. The cases share no broker, so they run concurrently.
+ * inherits the cases of one subject.
  */
 @Timeout(400)
-@Execution(ExecutionMode.CONCURRENT)
+@LongTest
 class OperatorMistakesTest {
     @Nested
     class Backups extends BackupMistakes {}

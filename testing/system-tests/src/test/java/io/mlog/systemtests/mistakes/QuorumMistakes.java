@@ -11,6 +11,8 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.systemtests.tiering.StoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +103,7 @@ abstract class QuorumMistakes {
             Folders.delete(cluster.node(2).dataDir());
             Folders.delete(cluster.node(3).dataDir());
             cluster.startAgain(List.of(2, 3));
-            cluster.awaitAllVote();
+            cluster.awaitConverged();
             Commands.run(
                             LIMIT,
                             Launch.bin(
@@ -113,7 +115,7 @@ abstract class QuorumMistakes {
                                     "--addrs",
                                     survivor.address()))
                     .ok();
-            cluster.awaitInSync(1, "orders", 3);
+            cluster.awaitConverged();
             assertThat(survivor.stop()).isZero();
             new Workload(cluster.node(2).address()).assertHas("orders", 100);
         }
@@ -162,7 +164,7 @@ abstract class QuorumMistakes {
         }
     }
 
-    private StoreDirectory startTiered(ClusterProcesses cluster) throws Exception {
+    private StoreDirectory startTiered(TestCluster cluster) throws Exception {
         StoreDirectory store = StoreDirectory.in(directory);
         for (int node = 1; node <= cluster.size(); node++) {
             cluster.node(node).flag(store.flags()).flag("--remote-storage-default=true");
@@ -171,7 +173,7 @@ abstract class QuorumMistakes {
         return store;
     }
 
-    private static void backUp(BrokerProcess broker) throws Exception {
+    private static void backUp(TestBroker broker) throws Exception {
         Commands.run(LIMIT, Launch.bin("mlog", "cluster", "backup", "--addrs", broker.address()))
                 .ok();
     }

@@ -9,10 +9,11 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ abstract class SettingsMistakes {
     @Test
     void differingSettingsAreReportedAndAShortRetentionDeletesNothing(@TempDir Path directory)
             throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+        try (TestCluster cluster = TestCluster.in(directory, 3, node -> node == 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node)
@@ -93,7 +94,7 @@ abstract class SettingsMistakes {
     }
 
     private static void aSingleReplicaAndASharedAddressAreReported(
-            ClusterProcesses cluster, AdminClient admin) throws Exception {
+            TestCluster cluster, AdminClient admin) throws Exception {
         admin.createTopic("fragile", 1, 1, Map.of());
         Why why = new Why(cluster.node(1).address());
 
@@ -104,11 +105,11 @@ abstract class SettingsMistakes {
         why.awaitNo("SINGLE_REPLICA");
 
         cluster.node(3).stop();
-        Launch usual = cluster.node(3).launch();
+        Launch usual = cluster.process(3).launch();
         List<String> command = new ArrayList<>(usual.command());
         command.set(command.indexOf("--advertise-client-addr") + 1, cluster.node(2).address());
         command.add("--election-wait-ms=1234");
-        cluster.node(3)
+        cluster.process(3)
                 .start(new Launch(command, usual.environment(), usual.stdin(), usual.stdout()));
         assertThat(why.await("DUPLICATE_ADDRESS").sentence())
                 .contains("node-2", "Restart node-3")
@@ -146,7 +147,7 @@ abstract class SettingsMistakes {
         }
     }
 
-    private static Ran mlog(BrokerProcess broker, String arguments) throws Exception {
+    private static Ran mlog(TestBroker broker, String arguments) throws Exception {
         Ran ran = new Why(broker.address()).shell("mlog " + arguments);
         ran.ok();
         return ran;
@@ -154,10 +155,10 @@ abstract class SettingsMistakes {
 
     @Test
     void aPartitionFromAnotherClusterIsKeptAndReported(@TempDir Path directory) throws Exception {
-        try (BrokerProcess other =
-                        BrokerProcess.in(directory.resolve("other"))
+        try (TestBroker other =
+                        TestBroker.in(directory.resolve("other"))
                                 .flag("--create-topics", "orders");
-                BrokerProcess broker = BrokerProcess.in(directory.resolve("my data"))) {
+                TestBroker broker = TestBroker.in(directory.resolve("my data"))) {
             other.start();
             try (var producer = KafkaClients.producer(other.address(), Map.of())) {
                 producer.send(new ProducerRecord<>("orders", 0, null, new byte[1])).get();
@@ -178,8 +179,7 @@ abstract class SettingsMistakes {
         }
     }
 
-    private static void write(ClusterProcesses cluster, String topic, Duration age)
-            throws Exception {
+    private static void write(TestCluster cluster, String topic, Duration age) throws Exception {
         long timestampMs = System.currentTimeMillis() - age.toMillis();
         try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
             for (int i = 0; i < 30; i++) {

@@ -3,8 +3,8 @@ package io.mlog.systemtests.mistakes;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.restore.BackupStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ record TestStore(String url, Map<String, String> environment, ObjectStore object
     }
 
     /** Makes the broker upload, expire and collect within about a second. */
-    BrokerProcess configure(BrokerProcess broker) {
+    TestBroker configure(TestBroker broker) {
         environment.forEach(broker::environment);
         return broker.flag("--remote-store", url)
                 .flag(

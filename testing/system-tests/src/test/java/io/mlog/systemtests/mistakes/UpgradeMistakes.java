@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,10 +129,10 @@ abstract class UpgradeMistakes {
     private static void upgradeHeld(BrokerProcess broker) throws Exception {
         assertThat(broker.stop()).isZero();
         broker.ownProgram();
-        broker.start(broker.launch().with("--max-metadata-version", "10"));
+        broker.start("--max-metadata-version", "10");
     }
 
-    private void writeMore(BrokerProcess broker) throws Exception {
+    private void writeMore(TestBroker broker) throws Exception {
         Workload workload = new Workload(broker.address());
         int from = rounds * RECORDS;
         workload.write("local", from, from + RECORDS);
@@ -155,7 +156,7 @@ abstract class UpgradeMistakes {
         }
     }
 
-    private void assertComplete(BrokerProcess broker) throws Exception {
+    private void assertComplete(TestBroker broker) throws Exception {
         Workload workload = new Workload(broker.address());
         workload.assertHas("local", rounds * RECORDS);
         workload.assertHas("tiered", rounds * RECORDS);

@@ -7,12 +7,13 @@ import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,21 +41,21 @@ abstract class WrongStoreMistakes {
     @Test
     void replicasOnDirectoriesOfTheirOwnKeepTheirSegments(@TempDir Path directory)
             throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
+        try (TestCluster cluster = TestCluster.in(directory, 3, node -> node == 1)) {
             for (int node = 1; node <= 3; node++) {
                 on(directory.resolve("store" + node), cluster.node(node));
             }
             // The store of the first broker that records an identity becomes the cluster's store.
-            cluster.node(1).start(cluster.node(1).launch().with("--bootstrap"));
+            cluster.node(1).start("--bootstrap");
             awaitBackup(cluster.node(1), directory.resolve("store1"));
             cluster.startAgain(List.of(2, 3));
-            cluster.awaitAllVote();
+            cluster.awaitConverged();
             create(cluster.node(1), List.of(1, 2, 3));
             produce(cluster.node(1));
             awaitOffset(cluster.node(1), OffsetSpec.earliestLocal(), 1);
             new Why(cluster.node(1).address()).await("WRONG_STORE");
 
-            cluster.node(1).kill9();
+            cluster.process(1).kill9();
 
             assertThat(read(cluster.node(2))).hasSize(RECORDS);
             assertThat(directory.resolve("store2")).isEmptyDirectory();
@@ -65,7 +66,7 @@ abstract class WrongStoreMistakes {
     @Test
     void nothingIsUploadedToAnEmptyMountPoint(@TempDir Path directory) throws Exception {
         Path store = directory.resolve("store");
-        try (BrokerProcess broker = on(store, BrokerProcess.in(directory.resolve("data")))) {
+        try (TestBroker broker = on(store, TestBroker.in(directory.resolve("data")))) {
             startWithRemoteRecords(broker);
             Path unmounted = Files.move(store, directory.resolve("unmounted"));
             Files.createDirectory(store);
@@ -90,16 +91,14 @@ abstract class WrongStoreMistakes {
     void anotherPrefixOfABucketIsUsedOnlyOnceItIsAdopted(SeaweedFs server, @TempDir Path directory)
             throws Exception {
         Path data = directory.resolve("data");
-        try (BrokerProcess broker =
-                        server.configure(prompt(BrokerProcess.in(data)), "first-prefix");
+        try (TestBroker broker = server.configure(prompt(TestBroker.in(data)), "first-prefix");
                 ObjectStore first = server.open("first-prefix");
                 Admin admin = KafkaClients.admin(broker.address())) {
             broker.start();
             String cluster = admin.describeCluster().clusterId().get();
             await("a backup", () -> !first.list(cluster + "/cluster/", "").isEmpty());
         }
-        try (BrokerProcess broker =
-                        server.configure(prompt(BrokerProcess.in(data)), "other-prefix");
+        try (TestBroker broker = server.configure(prompt(TestBroker.in(data)), "other-prefix");
                 ObjectStore other = server.open("other-prefix")) {
             broker.start();
             create(broker, List.of(1));
@@ -123,7 +122,7 @@ abstract class WrongStoreMistakes {
             throws Exception {
         Path store = directory.resolve("the store");
         Path copy = directory.resolve("copy");
-        try (BrokerProcess broker = on(store, BrokerProcess.in(directory.resolve("data")))) {
+        try (TestBroker broker = on(store, TestBroker.in(directory.resolve("data")))) {
             startWithRemoteRecords(broker);
             broker.stop();
             Folders.copy(broker.dataDir(), copy);
@@ -133,7 +132,7 @@ abstract class WrongStoreMistakes {
             awaitBackup(broker, store);
         }
         List<Path> before = files(store);
-        try (BrokerProcess old = on(store, BrokerProcess.in(copy))) {
+        try (TestBroker old = on(store, TestBroker.in(copy))) {
             old.start();
             produce(old);
             Why why = new Why(old.address());
@@ -143,7 +142,7 @@ abstract class WrongStoreMistakes {
             old.stop();
         }
         assertThat(files(store)).isEqualTo(before);
-        try (BrokerProcess empty = on(store, BrokerProcess.in(directory.resolve("empty")))) {
+        try (TestBroker empty = on(store, TestBroker.in(directory.resolve("empty")))) {
             empty.start();
             Why why = new Why(empty.address());
             why.run(why.await("BACKUP_AVAILABLE"), "mlog cluster restore", "--yes").ok();
@@ -155,14 +154,15 @@ abstract class WrongStoreMistakes {
     void aTopicThatIsDeletedOnACloneRemainsInTheOriginal(@TempDir Path directory) throws Exception {
         Path store = directory.resolve("store");
         Path copy = directory.resolve("copy");
-        try (BrokerProcess original = on(store, BrokerProcess.in(directory.resolve("data")))) {
+        try (BrokerProcess original = BrokerProcess.in(directory.resolve("data"))) {
+            on(store, original);
             startWithRemoteRecords(original);
             awaitBackup(original, store);
             // As in a snapshot of a machine, no file is renamed or deleted during the copy.
-            original.process().signal("STOP");
+            original.pause();
             Folders.copy(original.dataDir(), copy);
-            original.process().signal("CONT");
-            try (BrokerProcess clone = on(store, BrokerProcess.in(copy));
+            original.resume();
+            try (TestBroker clone = on(store, TestBroker.in(copy));
                     Admin admin = KafkaClients.admin(clone.address())) {
                 clone.start();
                 admin.deleteTopics(List.of(ORDERS.topic())).all().get();
@@ -181,7 +181,7 @@ abstract class WrongStoreMistakes {
 
     @Test
     void aTieredTopicWithoutAStoreIsReported(@TempDir Path directory) throws Exception {
-        try (BrokerProcess broker = prompt(BrokerProcess.in(directory))) {
+        try (TestBroker broker = prompt(TestBroker.in(directory))) {
             broker.start();
             create(broker, List.of(1));
             produce(broker);
@@ -192,17 +192,17 @@ abstract class WrongStoreMistakes {
         }
     }
 
-    private static BrokerProcess on(Path store, BrokerProcess broker) throws IOException {
+    private static TestBroker on(Path store, TestBroker broker) throws IOException {
         return prompt(broker).flag("--remote-store", "file://" + Files.createDirectories(store));
     }
 
-    private static BrokerProcess prompt(BrokerProcess broker) {
+    private static TestBroker prompt(TestBroker broker) {
         return broker.flag("--remote-upload-ms", "300")
                 .flag("--remote-delete-delay-ms", "5000")
                 .flag("--retention-check-interval-ms", "100");
     }
 
-    private static void startWithRemoteRecords(BrokerProcess broker) throws Exception {
+    private static void startWithRemoteRecords(TestBroker broker) throws Exception {
         broker.start();
         create(broker, List.of(1));
         produce(broker);
@@ -210,7 +210,7 @@ abstract class WrongStoreMistakes {
         awaitOffset(broker, OffsetSpec.earliestLocal(), RECORDS / 2);
     }
 
-    private static void create(BrokerProcess broker, List<Integer> replicas) throws Exception {
+    private static void create(TestBroker broker, List<Integer> replicas) throws Exception {
         Map<String, String> configs =
                 Map.of(
                         "remote.storage.enable",
@@ -229,7 +229,7 @@ abstract class WrongStoreMistakes {
         }
     }
 
-    private static void produce(BrokerProcess broker) {
+    private static void produce(TestBroker broker) {
         try (var producer =
                 KafkaClients.producer(broker.address(), Map.of("batch.size", 100_000))) {
             for (int i = 0; i < RECORDS; i++) {
@@ -238,11 +238,11 @@ abstract class WrongStoreMistakes {
         }
     }
 
-    private static List<byte[]> read(BrokerProcess broker) {
+    private static List<byte[]> read(TestBroker broker) {
         return KafkaClients.readAll(broker.address(), ORDERS.topic());
     }
 
-    private static void awaitOffset(BrokerProcess broker, OffsetSpec spec, long least) {
+    private static void awaitOffset(TestBroker broker, OffsetSpec spec, long least) {
         try (Admin admin = KafkaClients.admin(broker.address())) {
             await(
                     spec + " reaches " + least,
@@ -256,7 +256,7 @@ abstract class WrongStoreMistakes {
     }
 
     /** A backup with a new topic also has all earlier changes. */
-    private static void awaitBackup(BrokerProcess broker, Path store) throws Exception {
+    private static void awaitBackup(TestBroker broker, Path store) throws Exception {
         try (Admin admin = KafkaClients.admin(broker.address())) {
             admin.createTopics(List.of(new NewTopic("newest", 1, (short) 1))).all().get();
         }

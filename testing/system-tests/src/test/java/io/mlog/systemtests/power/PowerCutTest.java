@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FaultyDisk;
 import io.mlog.systemtests.faults.FileSystem;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.history.Violation.Kind;
 import io.mlog.systemtests.power.PowerCuts.Outcome;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * at its offset.
  */
 @Tag("scaled")
+@LongTest
 class PowerCutTest {
     /** So small that the journal wraps around all the time. */
     private static final List<String> SMALL_JOURNAL = List.of("--journal-bytes", "262144");

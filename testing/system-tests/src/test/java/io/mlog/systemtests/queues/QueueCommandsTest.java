@@ -17,11 +17,11 @@ import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.systemtests.console.Browser;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,12 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class QueueCommandsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static AdminClient admin;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.start();
         admin = AdminClient.connect(broker.address());
     }

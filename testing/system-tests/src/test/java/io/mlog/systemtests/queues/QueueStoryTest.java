@@ -12,11 +12,11 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.ShareAcknowledgements;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +60,7 @@ final class QueueStoryTest {
         Queue kafka = new Queue("for-kafka");
         Queue curl = new Queue("for-curl");
         List<Queue> queues = List.of(kafka, curl);
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+        try (TestCluster cluster = TestCluster.in(directory, 3, node -> node == VICTIM);
                 AdminClient admin = AdminClient.connect(cluster.addresses().split(","));
                 ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster.start();
@@ -76,7 +76,7 @@ final class QueueStoryTest {
                     queue.await("a failed job", () -> queue.failures.get() > GOOD_JOBS.size());
                     queue.await("a job in backoff", () -> queue.isBackingOff(admin));
                 }
-                cluster.node(VICTIM).kill9();
+                cluster.process(VICTIM).kill9();
                 for (Queue queue : queues) {
                     queue.await("a new leader", () -> queue.hasFailedOver(admin));
                     int before = queue.failures.get();

@@ -2,12 +2,12 @@ package io.mlog.systemtests.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ final class ReadmeProgramsTest {
     void programsCompileAndDoWhatTheySayOnJava17() throws Exception {
         List<String> programs = programs("docs/guides/java-client.md", "## Example programs");
         assertThat(programs).hasSize(3);
-        try (BrokerProcess broker = BrokerProcess.in(dir.resolve("data"))) {
+        try (TestBroker broker = TestBroker.in(dir.resolve("data"))) {
             broker.start();
             assertThat(run(programs.get(0), broker))
                     .isEqualTo("stored in partition 0 at offset 0\n");
@@ -68,8 +68,7 @@ final class ReadmeProgramsTest {
     }
 
     /** Runs a program in source form, which compiles it first, and returns what it printed. */
-    private String run(String program, BrokerProcess broker)
-            throws IOException, InterruptedException {
+    private String run(String program, TestBroker broker) throws IOException, InterruptedException {
         assertThat(program).contains("127.0.0.1:9094");
         Path file =
                 Files.writeString(

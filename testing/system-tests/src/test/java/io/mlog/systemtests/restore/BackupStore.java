@@ -7,12 +7,12 @@ import io.mlog.model.InternalTopics;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
-import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.tiering.backup.Backup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,10 +46,11 @@ public record BackupStore(Path root) {
     }
 
     /** Makes the broker upload and back up within a second. */
-    BrokerProcess configure(BrokerProcess broker) {
-        return broker.flag("--remote-store", url(), "--remote-upload-ms", "300")
+    <B extends TestBroker> B configure(B broker) {
+        broker.flag("--remote-store", url(), "--remote-upload-ms", "300")
                 .flag("--login", "optional")
                 .environment("MLOG_CLUSTER_KEY", KEY);
+        return broker;
     }
 
     /** Runs {@code mlog cluster restore}. */
@@ -61,14 +62,13 @@ public record BackupStore(Path root) {
         return Launch.bin("mlog", "cluster", "restore", "-b", addresses, "--from", from);
     }
 
-    /** Starts brokers that use this store, with their data in a new directory. */
-    ClusterProcesses startCluster(Path directory, int size) throws Exception {
-        ClusterProcesses cluster = ClusterProcesses.in(Files.createDirectory(directory), size);
+    /** Starts a cluster whose brokers use this store. */
+    <C extends TestCluster> C start(C cluster) throws Exception {
         try {
-            for (int node = 1; node <= size; node++) {
+            for (int node = 1; node <= cluster.size(); node++) {
                 configure(cluster.node(node));
             }
-            cluster.startWithObservers();
+            cluster.start();
             return cluster;
         } catch (Exception | AssertionError failure) {
             cluster.close();

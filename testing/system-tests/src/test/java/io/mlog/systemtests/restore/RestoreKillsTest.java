@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The controller runs the job. Each test has its own copy of one backup.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@CpuHeavy
 class RestoreKillsTest {
     private static final Duration LIMIT = BackupStore.LIMIT;
     private static final int NODES = 3;
@@ -51,7 +53,8 @@ class RestoreKillsTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     static void loseTheSource() throws Exception {
         BackupStore original = BackupStore.in(shared);
-        try (ClusterProcesses lost = original.startCluster(shared.resolve("lost"), NODES);
+        try (ClusterProcesses lost =
+                        original.start(ClusterProcesses.in(shared.resolve("lost"), NODES));
                 Shop shop = new Shop(lost.addresses())) {
             // On a busy machine, one request for all topics would time out.
             for (String topic : FIRST) {
@@ -72,7 +75,7 @@ class RestoreKillsTest {
     void startCluster() throws Exception {
         store = new BackupStore(directory.resolve("store"));
         Folders.copy(shared.resolve("store"), store.root());
-        cluster = store.startCluster(directory.resolve("new"), NODES);
+        cluster = store.start(ClusterProcesses.in(directory.resolve("new"), NODES));
         view = new ClusterView(cluster);
     }
 
@@ -96,7 +99,7 @@ class RestoreKillsTest {
 
             command.err().awaitLine(LIMIT, "the warning", line -> line.contains("prices-0"));
             cluster.startAgain(List.of(first));
-            cluster.awaitAllVote();
+            cluster.awaitConvergedExceptIsrs();
             int second = controller();
             cluster.node(second).kill9();
             putBack(prices);
@@ -114,13 +117,13 @@ class RestoreKillsTest {
             confirmAndAwaitFirstTopics(command);
             int deposed = controller();
             command.signal("STOP");
-            cluster.node(deposed).process().signal("STOP");
+            cluster.node(deposed).pause();
             Await.until(
                     LIMIT,
                     "another controller",
                     () -> view.raftLeader(deposed % NODES + 1).orElse(deposed) != deposed);
             putBack(manifest);
-            cluster.node(deposed).process().signal("CONT");
+            cluster.node(deposed).resume();
             command.signal("CONT");
 
             assertFinishes(command);

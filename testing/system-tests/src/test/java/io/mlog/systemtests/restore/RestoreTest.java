@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ class RestoreTest {
         }
         Map<Path, String> before = store.contents(source);
 
-        try (BrokerProcess broker = store.configure(BrokerProcess.in(directory.resolve("new")))) {
+        try (TestBroker broker = store.configure(TestBroker.in(directory.resolve("new")))) {
             broker.flag("--remote-delete-delay-ms", "200").start();
             try (Shop shop = new Shop(broker.address())) {
                 // Early clients get the producer IDs of the source, and an own __consumer_offsets.

@@ -14,6 +14,7 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,8 @@ class RestoredClientsTest {
     void threeBrokersAreRestoredOntoTwo() throws Exception {
         Tools.requireOrSkip("kcat");
         BackupStore store = BackupStore.in(directory);
-        try (ClusterProcesses lost = store.startCluster(directory.resolve("lost"), 3);
+        try (ClusterProcesses lost =
+                        store.start(ClusterProcesses.in(directory.resolve("lost"), 3));
                 Shop shop = new Shop(lost.addresses())) {
             shop.fill((short) 3, () -> assertThat(work(lost.addresses(), 8)).hasSize(8));
             shop.send("prices", "salt", "1");
@@ -60,7 +62,7 @@ class RestoredClientsTest {
         }
         Folders.delete(directory.resolve("lost"));
 
-        try (ClusterProcesses cluster = store.startCluster(directory.resolve("new"), 2);
+        try (TestCluster cluster = store.start(TestCluster.in(directory.resolve("new"), 2));
                 Shop shop = new Shop(cluster.addresses())) {
             assertThat(restore(cluster.node(2).address(), store.url(), "--yes").ok().err())
                     .contains("is lowered to 2, the number of brokers");

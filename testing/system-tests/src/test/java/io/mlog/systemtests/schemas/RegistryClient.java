@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,7 +38,7 @@ public final class RegistryClient implements AutoCloseable {
         secure = Optional.of(files);
     }
 
-    public HttpResponse<String> call(BrokerProcess broker, String method, String uri, String body)
+    public HttpResponse<String> call(TestBroker broker, String method, String uri, String body)
             throws IOException, InterruptedException {
         String scheme = secure.isPresent() ? "https://" : "http://";
         var request = HttpRequest.newBuilder(URI.create(scheme + broker.address() + uri));
@@ -58,7 +58,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Single quotes in the schema stand for double quotes. */
     public HttpResponse<String> register(
-            BrokerProcess broker, String subject, String type, String schema)
+            TestBroker broker, String subject, String type, String schema)
             throws IOException, InterruptedException {
         String body =
                 JSON.createObjectNode()

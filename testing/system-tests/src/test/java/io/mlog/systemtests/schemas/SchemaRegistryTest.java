@@ -16,7 +16,10 @@ import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Logins;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -39,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(600)
+@LongTest
 class SchemaRegistryTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -110,7 +114,7 @@ class SchemaRegistryTest {
 
     /** Why the schema was rejected, or else its value; empty if both were accepted. */
     static String rejection(
-            RegistryClient registry, BrokerProcess broker, AdminClient admin, Traps.Trap trap)
+            RegistryClient registry, TestBroker broker, AdminClient admin, Traps.Trap trap)
             throws Exception {
         String topic = trap.name().replaceAll("\\W", "_");
         HttpResponse<String> response =
@@ -143,7 +147,7 @@ class SchemaRegistryTest {
 
     @Test
     void aChangeIsForwardedInTheCallersName() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+        try (TestCluster cluster = TestCluster.in(folder, 3);
                 Logins logins = Logins.securing(folder.resolve("secure"), cluster)) {
             cluster.start();
             for (int node = 1; node <= 3; node++) {
@@ -167,9 +171,9 @@ class SchemaRegistryTest {
         }
     }
 
-    private static List<String> auditLines(ClusterProcesses cluster) {
+    private static List<String> auditLines(TestCluster cluster) {
         return Stream.of(1, 2, 3)
-                .flatMap(node -> cluster.node(node).process().output().lines())
+                .flatMap(node -> cluster.node(node).output().lines())
                 .filter(line -> line.contains("register version 1"))
                 .toList();
     }
@@ -183,7 +187,7 @@ class SchemaRegistryTest {
                 ExecutorService clients = Executors.newFixedThreadPool(Scale.of(10, 100))) {
             cluster.start();
             ids.put(1, id(registry.register(cluster.node(1), "s1", "AVRO", fixed(1))));
-            cluster.awaitInSync(1, "_schemas", 3);
+            cluster.awaitConverged();
             List<Future<Integer>> done =
                     IntStream.rangeClosed(2, schemas)
                             .mapToObj(size ->
@@ -194,7 +198,7 @@ class SchemaRegistryTest {
                             .toList();
             for (int registered : List.of(50, 350, 650).subList(0, Scale.of(1, 3))) {
                 Await.until(LIMIT, registered + " registrations", () -> ids.size() >= registered);
-                cluster.awaitInSync(1, "_schemas", 3);
+                cluster.awaitConverged();
                 int leader = cluster.leader(1, "_schemas");
                 cluster.node(leader).kill9();
                 cluster.startAgain(List.of(leader));
@@ -220,7 +224,7 @@ class SchemaRegistryTest {
         }
     }
 
-    private int registerAnywhere(ClusterProcesses cluster, int size) {
+    private int registerAnywhere(TestCluster cluster, int size) {
         AtomicInteger attempts = new AtomicInteger();
         AtomicInteger id = new AtomicInteger();
         Await.until(

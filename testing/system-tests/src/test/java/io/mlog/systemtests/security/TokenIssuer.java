@@ -2,7 +2,7 @@ package io.mlog.systemtests.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,7 +17,7 @@ import java.util.Base64;
 /** Signs OAuth tokens for a broker. */
 record TokenIssuer(PrivateKey key) {
     /** Writes its public key to a file, and lets the broker's later starts read that. */
-    static TokenIssuer trustedBy(BrokerProcess broker, Path file) throws Exception {
+    static TokenIssuer trustedBy(TestBroker broker, Path file) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
         KeyPair pair = generator.generateKeyPair();

@@ -9,10 +9,10 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.Tls;
 import io.mlog.fixtures.Await;
 import io.mlog.model.ErrorCode;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,12 +31,12 @@ class WayBackInTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @TempDir private Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private SecureFiles files;
 
     @BeforeEach
     void makeFiles() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = TestBroker.in(folder.resolve("data"));
         files = SecureFiles.secure(folder.resolve("secure"), broker);
     }
 

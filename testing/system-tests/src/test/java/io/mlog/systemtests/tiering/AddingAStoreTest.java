@@ -9,6 +9,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class AddingAStoreTest {
         }
     }
 
-    private static void createWithoutEffect(BrokerProcess broker) {
+    private static void createWithoutEffect(TestBroker broker) {
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             // A broker with a store would reject the local size limit above the total one.
             admin.createTopic(
@@ -74,7 +75,7 @@ final class AddingAStoreTest {
         }
     }
 
-    private static void readFromTheStore(BrokerProcess broker) {
+    private static void readFromTheStore(TestBroker broker) {
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             admin.alterTopic("orders", Map.of("local.retention.ms", Optional.of("1")));
             Await.until(
@@ -89,7 +90,7 @@ final class AddingAStoreTest {
         }
     }
 
-    private static void awaitLine(BrokerProcess broker, String text) {
-        Await.until(LIMIT, text, () -> broker.process().output().contains(text));
+    private static void awaitLine(TestBroker broker, String text) {
+        Await.until(LIMIT, text, () -> broker.output().contains(text));
     }
 }

@@ -1,13 +1,13 @@
 package io.mlog.systemtests.tiering;
 
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 
 /** Reads a broker's page of metrics. */
 final class BrokerMetrics {
     private BrokerMetrics() {}
 
     /** The value of the first sample that begins with this text. */
-    static double of(BrokerProcess broker, String sample) throws Exception {
+    static double of(TestBroker broker, String sample) throws Exception {
         String line =
                 broker.http("/metrics")
                         .body()

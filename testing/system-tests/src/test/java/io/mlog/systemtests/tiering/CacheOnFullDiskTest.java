@@ -7,6 +7,7 @@ import io.mlog.systemtests.disk.SmallFileStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -83,11 +84,11 @@ class CacheOnFullDiskTest {
         }
     }
 
-    private static double cacheBytes(BrokerProcess broker) throws Exception {
+    private static double cacheBytes(TestBroker broker) throws Exception {
         return BrokerMetrics.of(broker, "mlog_remote_cache_bytes");
     }
 
-    private static void fill(BrokerProcess broker, TieredTopic filler) {
+    private static void fill(TestBroker broker, TieredTopic filler) {
         String request =
                 "{\"id\":1,\"type\":\"Produce\",\"topic\":\"filler\",\"value\":\"%s\"}"
                         .formatted("AAAA".repeat(200_000));

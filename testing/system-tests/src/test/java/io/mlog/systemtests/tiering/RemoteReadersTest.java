@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.ConsumerClient;
 import io.mlog.client.ConsumerConfig;
 import io.mlog.client.StartAt;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -46,7 +46,7 @@ class RemoteReadersTest {
     private static final int RECORDS = 20;
 
     private static final Queue<TieredTopic> UNREAD = new ArrayDeque<>();
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Admin admin;
 
     private static TieredTopic twin;
@@ -62,8 +62,7 @@ class RemoteReadersTest {
     static void write(@TempDir Path directory) throws Exception {
 
         broker =
-                BrokerProcess.in(directory.resolve("data"))
-                        .flag(StoreDirectory.in(directory).flags());
+                TestBroker.in(directory.resolve("data")).flag(StoreDirectory.in(directory).flags());
         broker.start();
         admin = KafkaClients.admin(broker.address());
         twin = TieredTopic.with(admin, "twin", List.of(1), Map.of());

@@ -2,8 +2,8 @@ package io.mlog.systemtests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,14 +34,14 @@ class SmallCacheTest {
     private static final int PARTITIONS = 24;
     private static final int RECORDS = 3 * Numbered.PER_MIB;
 
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Admin admin;
     private static List<TopicPartition> wide;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         broker =
-                BrokerProcess.in(directory.resolve("data"))
+                TestBroker.in(directory.resolve("data"))
                         .flag(StoreDirectory.in(directory).flags())
                         .flag("--remote-cache-bytes", Integer.toString(CACHE_BYTES));
         broker.start();

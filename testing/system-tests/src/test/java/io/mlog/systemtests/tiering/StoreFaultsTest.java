@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Volume;
 import io.mlog.scale.Scale;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.tiering.StoreProxy.Fault;
 import java.io.File;
 import java.net.URI;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** One broker with its default heap, and an S3 server that is down, slow or wrong. */
 @ExtendWith(SharedSeaweedFs.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@LongTest
 class StoreFaultsTest {
     private static final int OUTAGE_SECONDS = Scale.of(8, 600);
     private static final int CACHE_BYTES = Scale.of(16, 64) << 20;
@@ -60,14 +62,14 @@ class StoreFaultsTest {
             Map.of("auto.offset.reset", "latest", "fetch.max.wait.ms", 500);
 
     private static StoreProxy proxy;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Admin admin;
 
     @BeforeAll
     static void start(SeaweedFs server, @TempDir Path directory) throws Exception {
         proxy = new StoreProxy(server.port());
         broker =
-                server.configure(BrokerProcess.in(directory.resolve("data")), "faults")
+                server.configure(TestBroker.in(directory.resolve("data")), "faults")
                         .environment("MLOG_REMOTE_ENDPOINT", proxy.endpoint())
                         .flag(
                                 "--remote-upload-ms",
@@ -364,7 +366,7 @@ class StoreFaultsTest {
         assertThat(proxy.responseBytes() - before)
                 .as("downloaded bytes, for %d MiB of records", 6 * READERS)
                 .isLessThan((20L * READERS) << 20);
-        assertThat(broker.process().output()).doesNotContain("OutOfMemoryError");
+        assertThat(broker.output()).doesNotContain("OutOfMemoryError");
     }
 
     /** Only files that still exist after all were measured count, so they existed together. */

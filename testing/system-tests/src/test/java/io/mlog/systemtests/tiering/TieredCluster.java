@@ -79,7 +79,7 @@ public final class TieredCluster implements AutoCloseable {
         broker(id).kill9();
         Folders.delete(broker(id).dataDir());
         broker(id).start();
-        processes.awaitAllVote();
+        processes.awaitConverged();
     }
 
     /** Returns when exactly these replicas are in sync, and one of them leads. */

@@ -3,8 +3,8 @@ package io.mlog.systemtests.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,14 +86,14 @@ final class TieringLikeKafkaTest {
             ON cleanup.policy= | | NONE
             """;
 
-    private BrokerProcess broker;
+    private TestBroker broker;
     private String address;
     private Admin admin;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         broker =
-                BrokerProcess.in(folder.resolve("data"))
+                TestBroker.in(folder.resolve("data"))
                         .flag(
                                 "--remote-store",
                                 "file://" + Files.createDirectory(folder.resolve("store")))

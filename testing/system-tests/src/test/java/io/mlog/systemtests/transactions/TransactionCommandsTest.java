@@ -10,10 +10,10 @@ import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.TransactionStatus;
-import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ class TransactionCommandsTest {
 
     @Test
     void readersSeeWhatIsCommittedAndAreToldWhatHoldsThemBack() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder)) {
+        try (TestBroker broker = TestBroker.in(folder)) {
             broker.start();
             try (Shop shop = new Shop(broker.address());
                     AdminClient admin = AdminClient.connect(broker.address())) {
@@ -107,7 +107,7 @@ class TransactionCommandsTest {
     @Test
     void aTransactionThatItsCoordinatorHasLostIsFoundAndAborted() throws Exception {
         Path data = folder.resolve("data");
-        try (BrokerProcess broker = BrokerProcess.in(data)) {
+        try (TestBroker broker = TestBroker.in(data)) {
             broker.start();
             try (Shop shop = new Shop(broker.address())) {
                 shop.createTopic(1);
@@ -137,7 +137,7 @@ class TransactionCommandsTest {
 
     @Test
     void anyNodeOfAClusterAnswers() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+        try (TestCluster cluster = TestCluster.in(folder, 3)) {
             cluster.start();
             try (Shop shop = new Shop(cluster.addresses());
                     AdminClient admin = AdminClient.connect(cluster.node(2).address())) {
@@ -182,7 +182,7 @@ class TransactionCommandsTest {
         }
     }
 
-    private static String mlog(BrokerProcess broker, String words) throws Exception {
+    private static String mlog(TestBroker broker, String words) throws Exception {
         return Commands.run(
                         Shop.LIMIT,
                         Launch.bin("mlog", words.split(" ", -1)).with("--addrs", broker.address()))

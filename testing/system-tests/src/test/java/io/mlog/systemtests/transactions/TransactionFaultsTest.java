@@ -8,6 +8,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ class TransactionFaultsTest {
 
     @AfterEach
     void end() {
-        brokers.forEach(BrokerProcess::close);
+        brokers.forEach(TestBroker::close);
     }
 
     private BrokerProcess broker(String... flags) throws IOException {
@@ -90,7 +91,7 @@ class TransactionFaultsTest {
         }
     }
 
-    private static void fill(BrokerProcess broker) {
+    private static void fill(TestBroker broker) {
         try (var filler =
                 KafkaClients.producer(
                         broker.address(), Map.of("enable.idempotence", false, "retries", 0))) {
@@ -143,7 +144,7 @@ class TransactionFaultsTest {
         }
     }
 
-    private static void awaitThreeVoters(BrokerProcess broker) {
+    private static void awaitThreeVoters(TestBroker broker) {
         String request = "{\"id\":1,\"type\":\"DescribeCluster\"}";
         Pattern voter = Pattern.compile("\"voter\"");
         Await.until(
