@@ -511,9 +511,9 @@
         <exec.skip>true</exec.skip>
         <mdep.skip>true</mdep.skip>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
-        <!-- The new test files, as patterns for Maven and as a regular expression. -->
-        <check.testFiles>none</check.testFiles>
-        <check.testPaths>none</check.testPaths>
+        <!-- The new test files as patterns for Maven, and the others as a regular expression. -->
+        <check.newTests>none</check.newTests>
+        <check.oldTests>none</check.oldTests>
       </properties>
       <build>
         <directory>${project.basedir}/target/check</directory>
@@ -553,10 +553,10 @@
                 <!-- The compiler reads the older test files that these use, but Error Prone skips them. -->
                 <id>default-testCompile</id>
                 <configuration>
-                  <testIncludes>${check.testFiles}</testIncludes>
+                  <testIncludes>${check.newTests}</testIncludes>
                   <implicit>none</implicit>
                   <compilerArgs combine.children="append">
-                    <arg>${errorprone} -XepExcludedPaths:(?!.*/(${check.testPaths})$).* -Xep:NullAway:OFF</arg>
+                    <arg>${errorprone} -XepExcludedPaths:.*/(${check.oldTests}) -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
