@@ -132,7 +132,7 @@ class BalancingTest {
     @Test
     @Tag("scaled")
     void aRollingRestartMovesNothingAndADeadVoterIsReplacedAndReturns() throws Exception {
-        start(TestCluster.in(folder, 4, node -> node == 1), "balance-settle-ms=0");
+        start(ClusterProcesses.in(folder, 4), "balance-settle-ms=0");
         admin.createTopic("orders", 8, 3, Map.of());
         fill("orders", 8, MB);
         List<List<String>> before = assignments("orders");
@@ -148,8 +148,7 @@ class BalancingTest {
         }
 
         configure("balance-offline-ms=5000");
-        String dead = "node-1";
-        assertThat(voters()).contains(dead);
+        String dead = voters().getFirst();
         cluster.process(number(dead)).kill9();
         Await.until(
                 LIMIT,
