@@ -41,6 +41,9 @@ final class Barrier {
     }
 
     void await() {
+        if (inService.isEmpty()) {
+            throw new AssertionError("the cluster cannot converge, because no broker is running");
+        }
         Await.until(
                 LIMIT,
                 "the nodes " + inService + " to converge",

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.AdminClient;
 import java.nio.file.Path;
@@ -32,6 +33,14 @@ class BarrierTest {
             cluster.startAgain(List.of(leader));
             cluster.awaitConverged();
             assertServedBy(cluster, cluster.nodes());
+        }
+    }
+
+    @Test
+    void aClusterWithoutARunningBrokerHasNotConverged(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = TestCluster.in(directory, 3)) {
+            assertThatThrownBy(cluster::awaitConverged)
+                    .hasMessageContaining("no broker is running");
         }
     }
 
