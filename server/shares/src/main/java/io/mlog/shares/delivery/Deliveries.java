@@ -15,11 +15,14 @@ import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.deadletter.DeadLetterWriter;
+import io.mlog.shares.delivery.RecordStates.Validity;
 import io.mlog.shares.state.StateKey;
 import io.mlog.shares.state.StateStore;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -81,29 +84,43 @@ public final class Deliveries {
 
     /** The group coordinator does not tell leaders when it resets or deletes a group's offsets. */
     private CompletableFuture<?> dropOutdated(ShareFetchCommand command) {
-        List<CompletableFuture<?>> checks = new ArrayList<>();
+        Map<GroupPartition, CompletableFuture<Validity>> checks = new LinkedHashMap<>();
         for (TopicPartition name : command.partitions()) {
             context.broker()
                     .image()
                     .topic(name.topic())
                     .map(topic ->
                             loaded.get(new StateKey(command.group(), topic.id(), name.partition())))
-                    .ifPresent(partition -> checks.add(dropIfOutdated(partition)));
+                    .ifPresent(partition -> checks.put(partition, dropIfOutdated(partition)));
         }
-        return within(CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new)));
+        return within(CompletableFuture.allOf(checks.values().toArray(CompletableFuture<?>[]::new)))
+                .thenRun(() -> checks.forEach(Deliveries::dropIfInDoubt));
     }
 
-    private CompletableFuture<Void> within(CompletableFuture<Void> check) {
-        if (!check.isDone()) {
-            context.after(CHECK_MS, () -> check.complete(null));
+    /**
+     * With the state of a deleted group, a new group of that name would skip records. A partition
+     * with locks or writes stays, because it shows that the group is still in use.
+     */
+    private static void dropIfInDoubt(GroupPartition partition, CompletableFuture<Validity> check) {
+        if (check.getNow(Validity.UNKNOWN) == Validity.UNKNOWN && partition.isAtRest()) {
+            partition.close(notLeader("the state of " + partition.lead() + " is loaded again"));
         }
-        return check;
     }
 
-    private CompletableFuture<Void> dropIfOutdated(GroupPartition partition) {
+    /** Completes on the owner, with the check or at its time limit. */
+    private CompletableFuture<?> within(CompletableFuture<?> check) {
+        if (check.isDone()) {
+            return check;
+        }
+        CompletableFuture<Void> limit = new CompletableFuture<>();
+        context.after(CHECK_MS, () -> limit.complete(null));
+        return CompletableFuture.anyOf(check, limit);
+    }
+
+    private CompletableFuture<Validity> dropIfOutdated(GroupPartition partition) {
         RecordStates states = partition.states();
         return states == null
-                ? CompletableFuture.completedFuture(null)
+                ? CompletableFuture.completedFuture(Validity.CURRENT)
                 : loaded.dropIfOutdated(partition, states);
     }
 

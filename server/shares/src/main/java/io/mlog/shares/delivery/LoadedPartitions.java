@@ -4,6 +4,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.LogSummary;
 import io.mlog.services.UserParts;
+import io.mlog.shares.delivery.RecordStates.Validity;
 import io.mlog.shares.state.StateKey;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -199,18 +200,17 @@ final class LoadedPartitions {
     }
 
     /** Closes the partition if the group's offsets were reset or deleted since it was loaded. */
-    CompletableFuture<Void> dropIfOutdated(GroupPartition partition, RecordStates states) {
-        return states.isCurrent()
-                .thenAcceptAsync(
-                        current -> {
-                            if (!current) {
-                                String reason =
-                                        "the offsets of %s were reset or deleted"
-                                                .formatted(partition.lead());
-                                partition.close(new MlogException(ErrorCode.NOT_LEADER, reason));
-                            }
-                        },
-                        context.owner());
+    CompletableFuture<Validity> dropIfOutdated(GroupPartition partition, RecordStates states) {
+        return states.compareWithStore()
+                .thenApply(validity -> {
+                    if (validity == Validity.OUTDATED) {
+                        String reason =
+                                "the offsets of %s were reset or deleted"
+                                        .formatted(partition.lead());
+                        partition.close(new MlogException(ErrorCode.NOT_LEADER, reason));
+                    }
+                    return validity;
+                });
     }
 
     private void dropIdle(long forMs) {

@@ -30,10 +30,15 @@ final class LockTimer implements Timer, Time {
     @Override
     public void add(TimerTask task) {
         if (entries.size() >= sweepSize) {
-            entries.removeIf(TimerTaskEntry::cancelled);
-            sweepSize = Math.max(FIRST_SWEEP_SIZE, 2 * entries.size());
+            sweep();
         }
         entries.add(new TimerTaskEntry(task, nowMs.getAsLong() + task.delayMs));
+    }
+
+    /** Forgets the locks that were released. */
+    void sweep() {
+        entries.removeIf(TimerTaskEntry::cancelled);
+        sweepSize = Math.max(FIRST_SWEEP_SIZE, 2 * entries.size());
     }
 
     /** Runs the timeouts that are due, and forgets the cancelled ones. */

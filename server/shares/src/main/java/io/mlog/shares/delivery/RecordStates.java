@@ -425,15 +425,36 @@ final class RecordStates implements StateWrites.Listener {
                 && confirmations.isIdle();
     }
 
-    /** Completes with false if the group's offsets were reset or deleted since they were read. */
-    CompletableFuture<Boolean> isCurrent() {
+    /** How the state in memory relates to the stored state. */
+    enum Validity {
+        CURRENT,
+        /** The group's offsets were reset or deleted since they were read. */
+        OUTDATED,
+        /** The store has not responded, or may have the state of a new group of the same name. */
+        UNKNOWN
+    }
+
+    /** Completes on the owner. The state epoch is no proof, because a new group repeats it. */
+    CompletableFuture<Validity> compareWithStore() {
+        locks.sweep();
         long startOffset = writes.storedStartOffset();
+        var matchesLastWrite = writes.matchesLastWrite();
         return context.store()
                 .summary(lead.key())
-                .handle((stored, failure) ->
-                        failure != null
-                                || (stored.stateEpoch() == stateEpoch
-                                        && stored.startOffset() >= startOffset));
+                .handleAsync(
+                        (stored, failure) -> {
+                            if (failure != null) {
+                                return Validity.UNKNOWN;
+                            }
+                            if (stored.stateEpoch() != stateEpoch
+                                    || stored.startOffset() < startOffset) {
+                                return Validity.OUTDATED;
+                            }
+                            return matchesLastWrite.test(stored)
+                                    ? Validity.CURRENT
+                                    : Validity.UNKNOWN;
+                        },
+                        context.owner());
     }
 
     /** Completes on any thread. */

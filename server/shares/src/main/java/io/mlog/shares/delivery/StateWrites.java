@@ -6,7 +6,9 @@ import io.mlog.shares.state.StateKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.StateBatch;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,6 +41,8 @@ final class StateWrites extends NoOpStatePersister {
     private @Nullable Write sent;
     private @Nullable Write next;
     private long storedStartOffset;
+    private int storedCompleteCount = -1;
+    private long commits;
     private String problem = "";
     private boolean closed;
 
@@ -179,6 +183,8 @@ final class StateWrites extends NoOpStatePersister {
     private void committed(Write write, long sentAtMs) {
         problem = "";
         storedStartOffset = Math.max(storedStartOffset, write.data.startOffset());
+        storedCompleteCount = write.data.deliveryCompleteCount();
+        commits++;
         sent = null;
         write.callers.forEach(caller -> caller.complete(success));
         listener.stored(sentAtMs);
@@ -207,6 +213,19 @@ final class StateWrites extends NoOpStatePersister {
     /** The start offset in the store; -1 if there is none. */
     long storedStartOffset() {
         return storedStartOffset;
+    }
+
+    /**
+     * Returns a test for a summary that is requested now: whether it shows what was written last.
+     * Any summary passes if a write may have overtaken it.
+     */
+    Predicate<ReadShareGroupStateSummaryResponseData.PartitionResult> matchesLastWrite() {
+        long before = commits;
+        return summary ->
+                commits != before
+                        || (summary.startOffset() == storedStartOffset
+                                && (storedCompleteCount < 0
+                                        || summary.deliveryCompleteCount() == storedCompleteCount));
     }
 
     /** Why the last attempt failed; empty if it did not. */

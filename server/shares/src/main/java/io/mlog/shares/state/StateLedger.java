@@ -4,8 +4,10 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
@@ -35,6 +37,7 @@ final class StateLedger {
     private final MemoryBudget budget;
     private final IntSupplier brokers;
     private final Map<StateKey, Account> accounts = new HashMap<>();
+    private final Set<StateKey> unread = new HashSet<>();
     private long keyBytes;
     private long rangeBytes;
 
@@ -108,6 +111,9 @@ final class StateLedger {
             add(key, update.startOffset(), of(update.stateBatches(), each -> each.lastOffset()));
             return;
         }
+        if (value == null) {
+            unread.remove(key);
+        }
         remove(key);
         if (value instanceof ShareSnapshotValue all) {
             add(key, all.startOffset(), of(all.stateBatches(), each -> each.lastOffset()));
@@ -149,6 +155,7 @@ final class StateLedger {
 
     /** The coordinator has dropped a partition of the state topic. */
     synchronized void unload(int partition) {
+        unread.removeIf(key -> key.storedIn().partition() == partition);
         accounts.keySet().stream()
                 .filter(key -> key.storedIn().partition() == partition)
                 .toList()
@@ -157,6 +164,19 @@ final class StateLedger {
 
     synchronized boolean contains(StateKey key) {
         return accounts.containsKey(key);
+    }
+
+    /** Notes whether the key is new, and no leader has read it yet. A load forgets that. */
+    synchronized void setUnread(StateKey key, boolean isUnread) {
+        if (isUnread) {
+            unread.add(key);
+        } else {
+            unread.remove(key);
+        }
+    }
+
+    synchronized boolean isUnread(StateKey key) {
+        return unread.contains(key);
     }
 
     /** Whether a leader has stored a start offset for the key. */

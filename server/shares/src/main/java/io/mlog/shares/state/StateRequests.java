@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
 import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
+import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
 import org.apache.kafka.coordinator.share.ShareCoordinator;
 
 /** Passes requests about stored state to this broker's coordinator, if they fit. Any thread. */
@@ -71,7 +73,7 @@ public final class StateRequests {
                     ErrorCode.NOT_COORDINATOR, "this broker has not loaded any share group state");
         }
         return switch (request) {
-            case WriteShareGroupStateRequestData write -> service.writeState(null, admit(write));
+            case WriteShareGroupStateRequestData write -> write(service, write);
             case ReadShareGroupStateRequestData read -> read(service, read);
             case ReadShareGroupStateSummaryRequestData read -> service.readStateSummary(null, read);
             case DeleteShareGroupStateRequestData delete -> service.deleteState(null, delete);
@@ -96,6 +98,7 @@ public final class StateRequests {
                         topic.topicId(),
                         topic.partitions().getFirst().partition());
         if (key.group().isEmpty() || coordinator.ledger().contains(key)) {
+            coordinator.ledger().setUnread(key, false);
             return service.readState(null, request);
         }
         return service.readStateSummary(null, key.summaryRequest())
@@ -114,22 +117,37 @@ public final class StateRequests {
                         throw new MlogException(
                                 ErrorCode.INVALID_REQUEST, "the state is not initialized");
                     }
+                    coordinator.ledger().setUnread(key, false);
                     return service.readState(null, request);
                 });
     }
 
-    private WriteShareGroupStateRequestData admit(WriteShareGroupStateRequestData write) {
+    /**
+     * A new group can have the name and the state epoch of a deleted one. A write before the first
+     * read comes from a leader with the deleted group's state, and would make the new group skip
+     * records.
+     */
+    private CompletableFuture<WriteShareGroupStateResponseData> write(
+            ShareCoordinator service, WriteShareGroupStateRequestData write) {
         requireOne(write.topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
         for (var topic : write.topics()) {
             for (var partition : topic.partitions()) {
                 StateKey key =
                         new StateKey(write.groupId(), topic.topicId(), partition.partition());
+                if (coordinator.ledger().isUnread(key)) {
+                    return CompletableFuture.completedFuture(
+                            WriteShareGroupStateResponse.toErrorResponseData(
+                                    key.topicId(),
+                                    key.partition(),
+                                    Errors.FENCED_STATE_EPOCH,
+                                    "the group was deleted and created again"));
+                }
                 if (!coordinator.ledger().admits(key, partition)) {
                     throw noMemory("the acknowledgement");
                 }
             }
         }
-        return write;
+        return service.writeState(null, write);
     }
 
     /**
@@ -148,9 +166,20 @@ public final class StateRequests {
                 if (!coordinator.ledger().admitsKey(key)) {
                     throw noMemory("the new partition of a share group");
                 }
+                if (!coordinator.ledger().contains(key)) {
+                    coordinator.ledger().setUnread(key, true);
+                    return service.initializeState(null, request)
+                            .whenComplete((_, _) -> forgetIfAbsent(key));
+                }
             }
         }
         return service.initializeState(null, request);
+    }
+
+    private void forgetIfAbsent(StateKey key) {
+        if (!coordinator.ledger().contains(key)) {
+            coordinator.ledger().setUnread(key, false);
+        }
     }
 
     private static InitializeShareGroupStateResponseData initialized(StateKey key) {

@@ -2,6 +2,7 @@ package io.mlog.shares.delivery;
 
 import static io.mlog.services.Acknowledgement.ACCEPT;
 import static io.mlog.services.Acknowledgement.REJECT;
+import static io.mlog.services.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
@@ -262,6 +263,46 @@ class DurableDeliveryTest extends DeliveryScene {
         fetch.opening = true;
 
         assertThat(fetch.start("b").result).isEqualTo("2-4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prompt", "slow", "failing"})
+    void aNewGroupWithTheNameAndStateEpochOfADeletedOneSkipsNoRecord(String check) {
+        log.append(5);
+        fetch("a");
+        acknowledged("a", 1, 4, ACCEPT);
+        acknowledged("a", 0, 0, RELEASE);
+        store.states.clear();
+        store.initialize(KEY, 0);
+        store.delayMs = () -> check.equals("slow") ? 1_500 : 1;
+        store.readFault = () -> check.equals("failing") ? Fault.REQUEST_LOST : Fault.NONE;
+
+        Fetch fetch = waiting();
+        fetch.opening = true;
+        fetch.start("b");
+        store.readFault = () -> Fault.NONE;
+        steps.pass(10_000);
+
+        assertThat(fetch.result).isEqualTo("0-4");
+    }
+
+    @Test
+    void theFirstFetchOfAMemberKeepsStateThatIsConfirmedOrHasLocks() {
+        log.append(2);
+        fetch("a");
+        acknowledged("a", 1, 1, ACCEPT);
+        store.readFault = () -> Fault.REQUEST_LOST;
+        Fetch unconfirmed = new Fetch();
+        unconfirmed.opening = true;
+        assertThat(unconfirmed.start("b").result).isEmpty();
+
+        store.readFault = () -> Fault.NONE;
+        acknowledged("a", 0, 0, RELEASE);
+        Fetch confirmed = new Fetch();
+        confirmed.opening = true;
+
+        assertThat(confirmed.start("c").result).isEqualTo("0-0#2");
+        assertThat(store.reads).isOne();
     }
 
     @Test

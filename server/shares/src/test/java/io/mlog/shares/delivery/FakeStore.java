@@ -34,6 +34,7 @@ final class FakeStore implements StateStore {
         int stateEpoch;
         int leaderEpoch;
         long startOffset = -1;
+        int completeCount;
         List<PersisterStateBatch> batches = List.of();
     }
 
@@ -98,6 +99,7 @@ final class FakeStore implements StateStore {
                     Stored stored = states.getOrDefault(key, new Stored());
                     return new ReadShareGroupStateSummaryResponseData.PartitionResult()
                             .setStateEpoch(stored.stateEpoch)
+                            .setDeliveryCompleteCount(stored.completeCount)
                             .setStartOffset(stored.startOffset);
                 });
     }
@@ -120,6 +122,7 @@ final class FakeStore implements StateStore {
         }
         List<PersisterStateBatch> added =
                 write.stateBatches().stream().map(PersisterStateBatch::from).toList();
+        stored.completeCount = write.deliveryCompleteCount();
         stored.startOffset = Math.max(stored.startOffset, write.startOffset());
         stored.batches =
                 new PersisterStateBatchCombiner(stored.batches, added, stored.startOffset)

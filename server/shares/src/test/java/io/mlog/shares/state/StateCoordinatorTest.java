@@ -179,6 +179,38 @@ class StateCoordinatorTest implements StateLogs {
     }
 
     @Test
+    void aWriteForADeletedGroupDoesNotReachANewGroupWithTheSameStateEpoch() {
+        start();
+        client.delete(KEY).join();
+        client.initialize(KEY, 1, -1).join();
+
+        assertThat(errorOf(write(KEY, 2))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+        assertThat(stored(KEY)).isEqualTo("-1:");
+
+        write(KEY, 0).join();
+        assertThat(stored(KEY)).isEqualTo("0:");
+    }
+
+    @Test
+    void aSummaryRepeatsTheStartOffsetAndTheCountOfTheLastWrite() {
+        start();
+
+        client.write(
+                        KEY,
+                        new PartitionData()
+                                .setPartition(KEY.partition())
+                                .setStateEpoch(1)
+                                .setStartOffset(3)
+                                .setDeliveryCompleteCount(1)
+                                .setStateBatches(List.of(range(4, RecordState.ACKNOWLEDGED.id()))))
+                .join();
+
+        var summary = client.summary(KEY).join();
+        assertThat(summary.startOffset()).isEqualTo(3);
+        assertThat(summary.deliveryCompleteCount()).isOne();
+    }
+
+    @Test
     void aLoadThatOutlivesItsLeadershipIsReplaced() {
         start();
         write(KEY, 1, 4).join();
@@ -397,6 +429,7 @@ class StateCoordinatorTest implements StateLogs {
     private void start() {
         coordinator.update();
         eventually(() -> client.initialize(KEY, 1, -1));
+        client.read(KEY, 0).join();
     }
 
     private void restart(int pruneIntervalMs) {
