@@ -23,6 +23,11 @@
   </properties>
   <dependencies>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-cli</artifactId>
     </dependency>

@@ -113,6 +113,7 @@ class BalancingTest {
         awaitPlan("some replicas have moved", plan -> plan.brokers().getLast().replicas() >= 4);
         int controller = new ClusterView(cluster).awaitController(LIMIT, 1);
         cluster.process(controller).kill9();
+        cluster.process(controller).inJvm();
         cluster.startAgain(List.of(controller));
         awaitPlan(
                 "the cluster is balanced",
@@ -132,7 +133,8 @@ class BalancingTest {
     @Test
     @Tag("scaled")
     void aRollingRestartMovesNothingAndADeadVoterIsReplacedAndReturns() throws Exception {
-        start(ClusterProcesses.in(folder, 4), "balance-settle-ms=0");
+        ClusterProcesses processes = ClusterProcesses.in(folder, 4).inJvm();
+        start(processes, "balance-settle-ms=0");
         admin.createTopic("orders", 8, 3, Map.of());
         fill("orders", 8, MB);
         List<List<String>> before = assignments("orders");
@@ -147,9 +149,9 @@ class BalancingTest {
             assertThat(assignments("orders")).isEqualTo(before);
         }
 
+        String dead = "node-" + processes.asProcess(() -> number(voters().getFirst()));
         configure("balance-offline-ms=5000");
-        String dead = voters().getFirst();
-        cluster.process(number(dead)).kill9();
+        processes.node(number(dead)).inJvm().kill9();
         Await.until(
                 LIMIT,
                 dead + " is replaced",
@@ -174,7 +176,7 @@ class BalancingTest {
         admin.createTopic("orders", 24, 3, Map.of());
         List<List<String>> before = assignments("orders");
 
-        cluster.process(5).kill9();
+        cluster.process(5).inJvm().kill9();
         cluster.process(6).kill9();
         awaitPlan("the outage is reported", plan -> plan.state().equals("blocked"));
         Await.until(
@@ -262,8 +264,9 @@ class BalancingTest {
             try {
                 start(
                         ClusterProcesses.in(
-                                disks.stream().map(disk -> disk.resolve("data")).toList(),
-                                _ -> "127.0.0.1"),
+                                        disks.stream().map(disk -> disk.resolve("data")).toList(),
+                                        _ -> "127.0.0.1")
+                                .inJvm(),
                         "balance=off",
                         "balance-disk-percent=80");
                 admin.createTopic("orders", 30, 1, Map.of());
@@ -361,7 +364,12 @@ class BalancingTest {
         Await.until(
                 LIMIT,
                 "replica counts of " + List.of(counts),
-                () -> replicas().equals(List.of(counts)));
+                () -> {
+                    if (!replicas().equals(List.of(counts))) {
+                        throw new IllegalStateException(admin.describeBalance().toString());
+                    }
+                    return true;
+                });
     }
 
     private List<Integer> replicas() {

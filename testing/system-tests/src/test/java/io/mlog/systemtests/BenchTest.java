@@ -30,7 +30,7 @@ class BenchTest {
 
     @BeforeEach
     void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = BrokerProcess.in(folder.resolve("data")).inJvm();
         broker.start();
     }
 
@@ -72,11 +72,12 @@ class BenchTest {
 
     @Test
     void theCheckPassesWhenTheBrokerIsKilledDuringTheRun() throws Exception {
+        broker.asProcess();
         try (Child bench =
                 Child.start(bench("--rate 500 -p 4 --consumers 2 --duration 10m --output json"))) {
             awaitProgress(bench);
             broker.kill9();
-            broker.start();
+            broker.inJvm().start();
             awaitProgress(bench);
 
             bench.signal("TERM");

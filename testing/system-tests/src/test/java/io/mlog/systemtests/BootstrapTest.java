@@ -78,16 +78,14 @@ class BootstrapTest {
             expectThree(cluster);
             cluster.startAgain();
             String clusterId = clusterId(cluster, 1);
-            for (int node = 1; node <= 3; node++) {
-                cluster.node(node).kill9();
-            }
+            cluster.kill9();
             Path raft = cluster.node(1).dataDir().resolve("raft");
             Folders.delete(raft);
             new BootstrapMark(raft, clusterId).set();
             Folders.delete(cluster.node(2).dataDir());
             Folders.delete(cluster.node(3).dataDir());
 
-            cluster.startAgain();
+            cluster.inJvm().startAgain();
 
             assertThat(clusterId(cluster, 3)).isEqualTo(clusterId);
         }

@@ -17,7 +17,6 @@ import io.mlog.systemtests.harness.Ran;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,9 +36,10 @@ class ChangingClusterTest {
     @TempDir private Path folder;
     private ClusterProcesses cluster;
 
-    @BeforeEach
-    void startCluster() throws Exception {
-        cluster = ClusterProcesses.in(folder, 3);
+    /** A node that leaves must be a process, because the test expects its exit. */
+    private void startCluster(int process) throws Exception {
+        cluster = ClusterProcesses.in(folder, 3).inJvm();
+        cluster.node(process).asProcess();
         cluster.start();
         createTopic("by-kafka");
         createTopic("by-mlog");
@@ -52,6 +52,7 @@ class ChangingClusterTest {
 
     @Test
     void aNodeTakesTheReplicasOfOneThatLeaves() throws Exception {
+        startCluster(1);
         try (NumberWriter kafka = kafka();
                 NumberWriter mlog = mlog()) {
             goOn(kafka, mlog);
@@ -98,7 +99,7 @@ class ChangingClusterTest {
                 LIMIT,
                 "the audit event",
                 () ->
-                        (cluster.node(1).process().output() + cluster.node(2).process().output())
+                        (cluster.node(1).output() + cluster.node(2).output())
                                 .contains("\"what\":\"decommission\",\"on\":\"broker node-3\""));
         assertGone("node-3", 1);
     }
@@ -106,6 +107,7 @@ class ChangingClusterTest {
     @Test
     @Timeout(900)
     void aDeadAndALiveNodeLeaveAfterTakingReplicasButANeededNodeCannot() throws Exception {
+        startCluster(3);
         try (NumberWriter kafka = kafka();
                 NumberWriter mlog = mlog()) {
             goOn(kafka, mlog);

@@ -176,6 +176,8 @@ class ClusterTest {
 
     @Test
     void aNodeThatIsKilledShowsAsFailedAndComesBack() throws Exception {
+        cluster.node(3).asProcess().inJvm();
+        cluster.awaitConverged();
         cluster.node(3).kill9();
         Await.until(
                 LIMIT, "node-3 shows as failed", () -> cluster.describe(1).contains("\"failed\""));
@@ -209,10 +211,8 @@ class ClusterTest {
         createTopic();
         Path lines = produce(5_000);
         OffsetAndMetadata place = readSome();
-        for (int node = 1; node <= 3; node++) {
-            cluster.node(node).kill9();
-        }
-        cluster.startAgain();
+        cluster.kill9();
+        cluster.inJvm().startAgain();
 
         assertThat(consume(5_000)).hasSameBinaryContentAs(lines);
         cluster.awaitConverged();
@@ -221,9 +221,10 @@ class ClusterTest {
 
     @Test
     void aNodeThatLostItsDiskComesBackUnderItsNameAndCatchesUp() throws Exception {
+        BrokerProcess wiped = cluster.node(3).asProcess().inJvm();
+        cluster.awaitConverged();
         createTopic();
         Path lines = produce(5_000);
-        BrokerProcess wiped = cluster.node(3);
         wiped.kill9();
         Folders.delete(wiped.dataDir());
         wiped.start();

@@ -63,7 +63,7 @@ class ConsumerGroupsTest {
                 protocol, (System.nanoTime() - begun) / 1_000_000);
 
         broker.kill9();
-        broker.start();
+        broker.inJvm().start();
         try (KafkaConsumer<byte[], byte[]> consumer = member(protocol)) {
             readTo(RECORDS, consumer, read);
         }

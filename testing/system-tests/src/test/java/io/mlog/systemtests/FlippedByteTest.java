@@ -51,7 +51,7 @@ class FlippedByteTest {
         long seed = Scale.seed(1);
         System.out.println("seed " + seed);
         random = new SplittableRandom(seed);
-        broker = BrokerProcess.in(folder.resolve("data")).flag("--segment-bytes", "100000");
+        broker = BrokerProcess.in(folder.resolve("data")).flag("--segment-bytes", "100000").inJvm();
         broker.start();
         text = Lines.writeNonEmpty(folder.resolve("text"), 5_000, 9);
         new JavaKafkaSpeaker().write(broker.address(), "lines", text);
@@ -89,7 +89,7 @@ class FlippedByteTest {
             Flip flip = randomFlip();
             System.out.println(flip);
             flip.apply();
-            broker.start();
+            broker.asProcess().start();
             mlogConsumerFails(i);
             kafkaConsumerFails();
             kcatFails();

@@ -33,8 +33,8 @@ class JoiningTest {
         first = node(1, KEY);
         second = node(2, KEY).flag("--peer", first.gossipAddress());
         third = node(3, KEY).flag("--peer", second.gossipAddress());
-        first.start();
-        second.start();
+        first.inJvm().start();
+        second.inJvm().start();
     }
 
     @AfterEach
@@ -79,9 +79,7 @@ class JoiningTest {
                         LIMIT,
                         "the member says that it refuses",
                         () ->
-                                first.process()
-                                        .err()
-                                        .text()
+                                first.output()
                                         .contains(
                                                 "cannot be decrypted with this node's --cluster-key"));
                 Await.until(
@@ -103,7 +101,7 @@ class JoiningTest {
 
     @Test
     void aLoneNodeThatHearsOfAnotherClusterWithItsKeyStopsBeingReady() throws Exception {
-        first.kill9();
+        first.asProcess().kill9();
         Folders.delete(first.dataDir());
         try (Child _ = Child.start(first.launch())) {
             Await.until(

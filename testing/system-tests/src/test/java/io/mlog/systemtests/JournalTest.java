@@ -82,7 +82,7 @@ class JournalTest {
                                     .out())
                     .contains("\"format\":2");
 
-            broker.start();
+            broker.inJvm().start();
             assertThat(KafkaClients.readAll(broker.address(), TOPIC)).hasSize(produced);
             produceThroughTheJournal(broker);
             assertThat(broker.stop()).isZero();
@@ -103,7 +103,7 @@ class JournalTest {
             produceThroughTheJournal(broker);
             broker.kill9();
 
-            broker.flag("--flush-method", "files").start();
+            broker.flag("--flush-method", "files").inJvm().start();
             Await.until(LIMIT, "the journal is removed", () -> !Files.exists(journal));
             try (var producer = KafkaClients.producer(broker.address(), Map.of("linger.ms", 0))) {
                 for (int i = 0; i < 200; i++) {
@@ -126,11 +126,11 @@ class JournalTest {
             Files.writeString(data.resolve("journal/state"), "not a journal state");
 
             Ran verify = mlog("verify", data.toString());
-            broker.start();
+            broker.inJvm().start();
 
             assertThat(verify.exit()).isEqualTo(1);
             assertThat(verify.out()).contains("journal/state");
-            assertThat(broker.process().output()).contains("the journal is corrupt");
+            assertThat(broker.output()).contains("the journal is corrupt");
             assertThat(KafkaClients.readAll(broker.address(), TOPIC)).hasSize(produced);
             Await.until(
                     LIMIT,

@@ -40,8 +40,7 @@ class OddDirectoriesTest {
             copy(data.resolve("orders-0"), data.resolve("orders-0.bak"));
             Files.delete(data.resolve("identity"));
             Files.delete(data.resolve("identity.copy"));
-
-            broker.start();
+            broker.inJvm().start();
             for (String name : List.of("orders", LONGEST)) {
                 Path read = folder.resolve("read");
                 speaker.read(broker.address(), name, 100, read);
@@ -50,7 +49,7 @@ class OddDirectoriesTest {
             topic("delete", broker, LONGEST);
         }
         try (BrokerProcess again = BrokerProcess.in(data)) {
-            again.start();
+            again.inJvm().start();
             assertThat(data.resolve("orders-0.bak")).isDirectory();
         }
     }

@@ -115,7 +115,7 @@ class StartTest {
         assertThat(records()).hasBinaryContent(records);
 
         Files.move(elsewhere, raft);
-        broker.start();
+        broker.inJvm().start();
         assertThat(fetch()).contains("a2VwdA==");
     }
 

@@ -98,6 +98,7 @@ class SupportBundleTest {
     @Test
     void aBundleIsCollectedWithoutAQuorumAndNamesWhatIsMissing() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(dir, 3)) {
+            cluster.node(1).inJvm();
             cluster.start();
             cluster.node(2).pause();
             cluster.node(3).kill9();

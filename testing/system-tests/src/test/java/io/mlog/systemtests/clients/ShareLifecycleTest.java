@@ -85,7 +85,7 @@ class ShareLifecycleTest {
                     broker.kill9();
                     member.consumer().close(Duration.ZERO);
                 }
-                broker.start();
+                broker.inJvm().start();
 
                 List<Long> unfinished =
                         LongStream.range(0, COUNT)

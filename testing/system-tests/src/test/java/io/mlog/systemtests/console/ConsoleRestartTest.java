@@ -29,7 +29,7 @@ final class ConsoleRestartTest {
 
             broker.kill9();
             browser.see("The broker is not responding");
-            broker.start();
+            broker.inJvm().start();
             write(broker, "a plum");
 
             browser.see("a plum").see("an apple").see("Following: 2 new records");

@@ -68,7 +68,7 @@ class ConsoleTest {
             Set.of("orders", "payments", "billing", "nightly-report", "warehouse");
 
     private Path folder;
-    private BrokerProcess broker;
+    private TestBroker broker;
     private AdminClient admin;
     private Browser browser;
     private String site;
@@ -78,7 +78,7 @@ class ConsoleTest {
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
         browser = begun(new Browser());
-        broker = begun(BrokerProcess.in(folder.resolve("data")));
+        broker = begun(TestBroker.in(folder.resolve("data")));
         broker.start();
         site = siteOf(broker, folder);
         admin = begun(AdminClient.connect(broker.address()));
@@ -342,7 +342,7 @@ class ConsoleTest {
             browser.follow("Overview").see("No issues found");
             empty.kill9();
             browser.see("The broker is not responding").miss("No issues found").see("1 record (");
-            empty.start();
+            empty.inJvm().start();
             browser.see("No issues found")
                     .follow("first")
                     .follow("Configs")

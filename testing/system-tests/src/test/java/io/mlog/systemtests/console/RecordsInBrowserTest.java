@@ -55,7 +55,7 @@ final class RecordsInBrowserTest {
 
                 browser.visit("http://127.0.0.1:" + port).see("log: simple {}");
                 broker.kill9();
-                broker.start();
+                broker.inJvm().start();
                 admin.produce(ORDERS, NewRecord.of("restarted"));
                 browser.see("log: simple {} restarted");
             } finally {

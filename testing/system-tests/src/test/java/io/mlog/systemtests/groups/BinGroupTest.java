@@ -37,7 +37,7 @@ class BinGroupTest {
 
     @BeforeEach
     void startBroker() throws Exception {
-        broker = BrokerProcess.in(folder.resolve("data"));
+        broker = BrokerProcess.in(folder.resolve("data")).inJvm();
         broker.start();
     }
 
@@ -83,6 +83,7 @@ class BinGroupTest {
     @Test
     @Timeout(180)
     void anIdIsAGroupOfKafkaAndSurvivesAKill() throws Exception {
+        broker.asProcess();
         run("mlog", "topic", "create", "--topic", "t", "--partitions", "" + PARTITIONS);
         produce(0);
         run("consumer", "connect", "--topic", "t", "--id", "me", "--max", "" + RECORDS);
@@ -90,7 +91,7 @@ class BinGroupTest {
         assertThat(committed.values().stream().mapToLong(Long::longValue).sum()).isEqualTo(RECORDS);
 
         broker.kill9();
-        broker.start();
+        broker.inJvm().start();
 
         assertThat(committedByKafka("me")).isEqualTo(committed);
         produce(RECORDS);

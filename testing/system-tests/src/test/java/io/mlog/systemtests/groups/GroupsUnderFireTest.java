@@ -47,7 +47,7 @@ class GroupsUnderFireTest {
 
     @BeforeAll
     static void startCluster(@TempDir Path folder) throws Exception {
-        cluster = ClusterProcesses.in(folder, NODES);
+        cluster = ClusterProcesses.in(folder, NODES).inJvm();
         cluster.start();
     }
 
@@ -115,7 +115,8 @@ class GroupsUnderFireTest {
 
     /** Checks that no partition moves, restarts the broker, and returns the consumers' pause. */
     private Duration killCoordinator(GroupScene scene) throws Exception {
-        int node = coordinator(scene.group());
+        int node = cluster.asProcess(() -> coordinator(scene.group()));
+        scene.settle(LIMIT);
         int before = scene.members().stream().mapToInt(Member::rebalances).sum();
         long killed = System.nanoTime();
         cluster.node(node).kill9();
@@ -130,7 +131,7 @@ class GroupsUnderFireTest {
         System.out.printf(
                 "coordinator node-%d killed: every partition processed again after %d ms at most, node-%d coordinates%n",
                 node, pause.toMillis(), now);
-        cluster.startAgain(List.of(node));
+        cluster.inJvm().startAgain(List.of(node));
         cluster.awaitConverged();
         return pause;
     }

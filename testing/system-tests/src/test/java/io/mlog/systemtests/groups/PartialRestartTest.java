@@ -55,10 +55,10 @@ class PartialRestartTest {
                 cluster.awaitConverged();
                 // Without waiting for each exit, so that the controller cannot shrink an ISR.
                 IntStream.rangeClosed(1, 5).forEach(node -> cluster.node(node).process().kill());
-                IntStream.rangeClosed(1, 5).forEach(node -> cluster.node(node).kill9());
+                cluster.kill9();
             }
 
-            cluster.startAgain(List.of(1, 2, 3));
+            cluster.inJvm().startAgain(List.of(1, 2, 3));
             Launch why = Launch.bin("mlog", "why", "cluster", "-b", cluster.node(1).address());
             Await.until(
                     LIMIT,

@@ -145,7 +145,7 @@ class WhyTest {
                 "alone-0 has no leader",
                 "node-" + leader + " (failed)",
                 "What to do: restart node-" + leader + " with");
-        cluster.startAgain(List.of(leader));
+        cluster.inJvm().startAgain(List.of(leader));
         awaitWhy(
                 List.of("topic", "alone"),
                 "every partition has a leader, all replicas are in sync");

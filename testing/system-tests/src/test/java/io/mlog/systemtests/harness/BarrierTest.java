@@ -17,20 +17,21 @@ class BarrierTest {
     @Test
     void everyBrokerHasActedOnAStartAChangeAKillAndARestart(@TempDir Path directory)
             throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3).inJvm();
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
             cluster.start();
             admin.createTopic(TOPIC, 1, 3, Map.of());
             cluster.awaitConverged();
             assertServedBy(cluster, cluster.nodes());
 
-            int leader = cluster.leader(1, TOPIC);
+            int leader = cluster.asProcess(() -> cluster.leader(1, TOPIC));
+            assertThat(cluster.leader(1, TOPIC)).isEqualTo(leader);
             cluster.node(leader).kill9();
             cluster.awaitConverged();
             assertServedBy(
                     cluster, cluster.nodes().stream().filter(node -> node != leader).toList());
 
-            cluster.startAgain(List.of(leader));
+            cluster.inJvm().startAgain(List.of(leader));
             cluster.awaitConverged();
             assertServedBy(cluster, cluster.nodes());
         }

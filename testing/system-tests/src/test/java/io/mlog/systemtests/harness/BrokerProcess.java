@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A broker as a user has it: {@code bin/server} in a process of its own. Closing kills it. {@link
  * #kill9()} may be called from any thread.
+ *
+ * <p>Only an incarnation that is killed or paused needs a process. Start the others {@link #inJvm}.
  */
 public final class BrokerProcess extends TestBroker {
     private static final long SMALL_CONTAINER_BYTES = 512 << 20;
@@ -28,6 +30,7 @@ public final class BrokerProcess extends TestBroker {
     private Optional<Path> program = Optional.empty();
     private volatile @Nullable Child child;
     private volatile boolean paused;
+    private boolean inJvm;
 
     private BrokerProcess(Path dataDir) throws IOException {
         super(dataDir);
@@ -41,6 +44,22 @@ public final class BrokerProcess extends TestBroker {
     @Override
     public BrokerProcess flag(String... flagAndValue) {
         super.flag(flagAndValue);
+        return this;
+    }
+
+    /** Lets every later start run in the test's JVM, unless all brokers must be processes. */
+    public BrokerProcess inJvm() {
+        inJvm = !ONLY_PROCESSES;
+        return this;
+    }
+
+    /** Lets every later start run as a process. Restarts a broker that runs in the JVM. */
+    public BrokerProcess asProcess() throws IOException, InterruptedException {
+        inJvm = false;
+        if (super.isRunning()) {
+            super.stop();
+            start();
+        }
         return this;
     }
 
@@ -94,7 +113,15 @@ public final class BrokerProcess extends TestBroker {
 
     @Override
     public Duration start(String... furtherFlags) throws IOException, InterruptedException {
-        return start(launch().with(furtherFlags));
+        if (!inJvm) {
+            return start(launch().with(furtherFlags));
+        }
+        if (disk.isPresent() || program.isPresent()) {
+            throw new IllegalStateException("a faulty disk or another build needs a process");
+        }
+        close();
+        child = null;
+        return super.start(furtherFlags);
     }
 
     /** Starts it this way, which must lead to the same port, and waits until it is ready. */
@@ -167,16 +194,19 @@ public final class BrokerProcess extends TestBroker {
 
     @Override
     public boolean isRunning() {
-        return child != null && process().isAlive() && !paused;
+        return child == null ? super.isRunning() : process().isAlive() && !paused;
     }
 
     @Override
     public String output() {
-        return child == null ? "" : process().output();
+        return child == null ? super.output() : process().output();
     }
 
     @Override
     public int stop() throws IOException, InterruptedException {
+        if (child == null) {
+            return super.stop();
+        }
         process().signal("TERM");
         return process().awaitExit(STOP_LIMIT);
     }
@@ -185,7 +215,7 @@ public final class BrokerProcess extends TestBroker {
     public Child process() {
         Child now = child;
         if (now == null) {
-            throw new IllegalStateException("the broker was never started");
+            throw new IllegalStateException("the broker was not started as a process");
         }
         return now;
     }
@@ -225,5 +255,6 @@ public final class BrokerProcess extends TestBroker {
         if (now != null) {
             now.close();
         }
+        super.close();
     }
 }

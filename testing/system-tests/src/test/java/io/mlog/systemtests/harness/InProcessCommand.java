@@ -35,18 +35,22 @@ record InProcessCommand(List<String> words) {
                     "acl",
                     "quota",
                     "link",
+                    "dump",
                     "why");
 
     /** These words can make a command read stdin or open a broker's metadata log. */
     private static final Set<String> NEED_A_PROCESS =
             Set.of("-", "/dev/stdin", "--type", "recover");
 
+    /** This variable has a flag with the same effect. */
+    private static final String CLIENT_FILE = "MLOG_CLIENT_CONFIG";
+
     private static final Set<String> HARMLESS_VARIABLES =
             Set.of("MLOG_JAVA_HOME", "MLOG_REQUIRE_TOOLS", "MLOG_CONTEXT");
 
     /** Empty if the launch needs its own environment, standard streams or process. */
     static Optional<InProcessCommand> of(Launch launch) {
-        if (!launch.environment().isEmpty()
+        if (!Set.of(CLIENT_FILE).containsAll(launch.environment().keySet())
                 || launch.stdin().isPresent()
                 || launch.stdout().isPresent()
                 || wouldInheritSettings()) {
@@ -58,6 +62,13 @@ record InProcessCommand(List<String> words) {
             arguments.addFirst("topic");
         } else if (!program.equals(Checkout.bin("mlog"))) {
             return Optional.empty();
+        }
+        String clientFile = launch.environment().get(CLIENT_FILE);
+        if (clientFile != null) {
+            if (arguments.stream().anyMatch(word -> word.matches("security|--.*-config.*"))) {
+                return Optional.empty();
+            }
+            arguments.add("--client-config=" + clientFile);
         }
         List<String> words = Mlog.arranged(arguments);
         return !words.isEmpty()

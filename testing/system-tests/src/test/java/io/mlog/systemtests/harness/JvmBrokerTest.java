@@ -3,6 +3,7 @@ package io.mlog.systemtests.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.broker.Version;
 import io.mlog.client.AdminClient;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
@@ -21,8 +22,8 @@ class JvmBrokerTest {
 
     @Test
     void eachBrokerHasItsOwnLogAndKeepsItsDataAcrossARestart() throws Exception {
-        try (JvmBroker first = new JvmBroker(directory.resolve("first"));
-                JvmBroker second = new JvmBroker(directory.resolve("second"))) {
+        try (TestBroker first = new TestBroker(directory.resolve("first"));
+                TestBroker second = new TestBroker(directory.resolve("second"))) {
             startWithTopic(first, "of-the-first");
             startWithTopic(second, "of-the-second");
             first.stop();
@@ -75,8 +76,8 @@ class JvmBrokerTest {
 
     @Test
     void aFailedStartNamesItsCause() throws Exception {
-        try (JvmBroker owner = new JvmBroker(directory);
-                JvmBroker intruder = new JvmBroker(directory)) {
+        try (TestBroker owner = new TestBroker(directory);
+                TestBroker intruder = new TestBroker(directory)) {
             owner.start();
 
             assertThatThrownBy(intruder::start).cause().hasMessageContaining("in use");
@@ -85,14 +86,42 @@ class JvmBrokerTest {
 
     @Test
     void aVariableThatOnlyAProcessReadsIsRejected() throws Exception {
-        try (JvmBroker broker = new JvmBroker(directory)) {
-            assertThatThrownBy(() -> broker.environment("MLOG_HEAP", "64m"))
+        try (TestBroker broker = new TestBroker(directory)) {
+            assertThatThrownBy(broker.environment("MLOG_HEAP", "64m")::start)
                     .hasMessageContaining("use BrokerProcess");
         }
     }
 
+    @Test
+    void aBrokerKeepsItsDataBetweenTheJvmAndAProcessAndOnlyTheProcessCanBeKilled()
+            throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory).inJvm()) {
+            startWithTopic(broker, "orders");
+            if (!TestBroker.ONLY_PROCESSES) {
+                assertThatThrownBy(broker::kill9).hasMessageContaining("not started as a process");
+            }
+
+            broker.asProcess().kill9();
+            assertThat(broker.isRunning()).isFalse();
+            broker.inJvm().start();
+
+            assertThat(broker.isRunning()).isTrue();
+            assertThat(broker.pid().isPresent()).isEqualTo(TestBroker.ONLY_PROCESSES);
+            try (AdminClient admin = AdminClient.connect(broker.address())) {
+                assertThat(admin.describeTopic("orders").partitions()).hasSize(1);
+            }
+        }
+    }
+
+    /** Otherwise the balancer of a mixed cluster would wait for the end of an upgrade. */
+    @Test
+    void aBrokerInTheJvmHasTheVersionOfAProcess() throws Exception {
+        assertThat(Commands.runProcess(LIMIT, Launch.bin("mlog", "--version")).ok().out())
+                .startsWith("mlog " + Version.VERSION + ",");
+    }
+
     private JvmIncarnation started() throws Exception {
-        var flags = new JvmBroker(directory).flagsOn(directory);
+        var flags = new TestBroker(directory).flagsOn(directory);
         JvmIncarnation broker = JvmIncarnation.start(BrokerConfig.read(flags, Map.of()), _ -> {});
         Await.until(LIMIT, "the start", broker::hasStarted);
         return broker;

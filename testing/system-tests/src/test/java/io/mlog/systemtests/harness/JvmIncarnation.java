@@ -22,7 +22,10 @@ import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutExecutor;
 import reactor.core.scheduler.Schedulers;
 
-/** One run of a {@link JvmBroker}, which owns the threads that the broker starts. Thread-safe. */
+/**
+ * One run of a {@link TestBroker} in the test's JVM, which owns the threads that the broker starts.
+ * Thread-safe.
+ */
 final class JvmIncarnation extends ThreadOwner {
     /** The broker derives its own memory budget from these. */
     private static final long HEAP_BYTES = 1L << 30;

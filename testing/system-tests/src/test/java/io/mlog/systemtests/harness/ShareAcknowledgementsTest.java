@@ -39,9 +39,13 @@ final class ShareAcknowledgementsTest {
     void aWorkerFinishesARecordThatOnePollReturnsTwice(Cause cause, @TempDir Path directory)
             throws Exception {
         try (ClusterProcesses cluster =
-                ClusterProcesses.in(directory, cause == Cause.LEADER_CHANGE ? 3 : 1)) {
+                ClusterProcesses.in(directory, cause == Cause.LEADER_CHANGE ? 3 : 1).inJvm()) {
             cluster.start();
             createQueue(cluster);
+            int leader =
+                    cause == Cause.LEADER_CHANGE
+                            ? cluster.asProcess(() -> cluster.leader(1, TOPIC))
+                            : 1;
             try (var consumer =
                     KafkaClients.shareConsumer(
                             cluster.addresses(),
@@ -57,7 +61,6 @@ final class ShareAcknowledgementsTest {
                     producer.send(new ProducerRecord<>(TOPIC, new byte[1])).get();
                 }
                 if (cause == Cause.LEADER_CHANGE) {
-                    int leader = cluster.leader(1, TOPIC);
                     fetches.buffer(consumer, 1, 1);
                     cluster.node(leader).kill9();
                     fetches.buffer(consumer, 2, 2);

@@ -1,9 +1,12 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
+import io.mlog.scale.cost.Cost;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +31,22 @@ import org.jspecify.annotations.Nullable;
  * One broker with real Raft, sockets and files, on free ports, with its data in a directory of the
  * test. It can be stopped and started again with the same ports and data. One thread at a time.
  *
- * <p>{@link #in} runs it in the test's JVM. A test that kills or pauses the broker, limits its
- * memory, or runs a launcher or another release uses a {@link BrokerProcess} instead.
+ * <p>It runs in the test's JVM, which saves the start and the warm-up of a process. Stopping or
+ * closing it fails the test if it had a fatal error or leaves a thread behind. A test that kills or
+ * pauses the broker, limits its memory, or runs a launcher or another release uses a {@link
+ * BrokerProcess} instead.
  */
-public abstract sealed class TestBroker implements AutoCloseable permits BrokerProcess, JvmBroker {
+public sealed class TestBroker implements AutoCloseable permits BrokerProcess {
     static final Duration START_LIMIT = Duration.ofMinutes(2);
     static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
     /** Tests at full size wait for the real periods of background rounds. */
     static final int ROUND_SPEEDUP = Launch.CI_SCALE ? 4 : 1;
 
-    private static final boolean ONLY_PROCESSES =
-            !Launch.CI_SCALE || Boolean.getBoolean("mlog.processes");
+    static final boolean ONLY_PROCESSES = !Launch.CI_SCALE || Boolean.getBoolean("mlog.processes");
+
+    private static final Set<String> LAUNCHER_VARIABLES =
+            Set.of("MLOG_HEAP", "MLOG_JVM_OPTS", "MLOG_JAVA_HOME", "MLOG_AOT");
 
     /** A client for each broker would cost a thread and a TLS context. */
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -49,6 +58,7 @@ public abstract sealed class TestBroker implements AutoCloseable permits BrokerP
     private final int raftPort;
     private final int rpcPort;
     private volatile @Nullable Path logFile;
+    private volatile Optional<JvmIncarnation> latest = Optional.empty();
 
     TestBroker(Path dataDir) throws IOException {
         List<Integer> ports = Ports.free(3);
@@ -63,7 +73,7 @@ public abstract sealed class TestBroker implements AutoCloseable permits BrokerP
      * {@code mlog.processes}.
      */
     public static TestBroker in(Path dataDir) throws IOException {
-        return ONLY_PROCESSES ? BrokerProcess.in(dataDir) : new JvmBroker(dataDir);
+        return ONLY_PROCESSES ? BrokerProcess.in(dataDir) : new TestBroker(dataDir);
     }
 
     /** Adds flags and their values to every later start. They replace the harness's own. */
@@ -83,24 +93,56 @@ public abstract sealed class TestBroker implements AutoCloseable permits BrokerP
      *
      * @return the time that the start took
      */
-    public abstract Duration start(String... furtherFlags) throws IOException, InterruptedException;
+    public Duration start(String... furtherFlags) throws IOException, InterruptedException {
+        environment.forEach(TestBroker::requireSetting);
+        long began = System.nanoTime();
+        List<String> all = new ArrayList<>(flagsOn(dataDir));
+        all.addAll(List.of(furtherFlags));
+        Cost.current().ifPresent(Cost::countJvmBroker);
+        close();
+        for (int port : List.of(gossipPort, raftPort, rpcPort)) {
+            Ports.awaitFree(new InetSocketAddress("127.0.0.1", port));
+        }
+        JvmIncarnation started =
+                JvmIncarnation.start(BrokerConfig.read(all, environment), this::keep);
+        latest = Optional.of(started);
+        awaitReady(START_LIMIT, started::hasStarted);
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    private static void requireSetting(String name, String value) {
+        boolean setting = name.startsWith("MLOG_") && !LAUNCHER_VARIABLES.contains(name);
+        if (!setting && !value.equals(System.getenv(name))) {
+            throw new IllegalArgumentException(
+                    name + " is not a setting, and affects only a process: use BrokerProcess");
+        }
+    }
 
     /**
      * Stops it as SIGTERM does, and waits for that.
      *
      * @return its exit code
      */
-    public abstract int stop() throws IOException, InterruptedException;
+    public int stop() throws IOException, InterruptedException {
+        latest.orElseThrow().stop(STOP_LIMIT);
+        return 0;
+    }
 
     /** Whether it was started, and is neither stopped nor paused. */
-    public abstract boolean isRunning();
+    public boolean isRunning() {
+        return latest.map(JvmIncarnation::isRunning).orElse(false);
+    }
 
     /** What it has logged since its latest start. */
-    public abstract String output();
+    public String output() {
+        return latest.map(JvmIncarnation::output).orElse("");
+    }
 
     /** Ends it, if it runs. */
     @Override
-    public abstract void close();
+    public void close() {
+        latest.ifPresent(incarnation -> incarnation.stop(STOP_LIMIT));
+    }
 
     /** Waits for {@code /ready}. The check throws an {@link AssertionError} if the start failed. */
     final void awaitReady(Duration limit, Await.Look hasStarted) {

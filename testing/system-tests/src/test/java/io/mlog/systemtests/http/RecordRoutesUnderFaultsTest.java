@@ -56,13 +56,14 @@ final class RecordRoutesUnderFaultsTest {
     /** One follower stays connected to a surviving broker, and one resumes there. */
     @Test
     void followingSurvivesTheLeadersDeathWithoutAGap(@TempDir Path directory) throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3).inJvm()) {
             cluster.start();
             try (AdminClient admin = AdminClient.connect(cluster.addresses())) {
                 admin.createTopic("orders", 1, 3, Map.of());
             }
             cluster.awaitConverged();
-            BrokerProcess leader = cluster.node(cluster.leader(1, "orders"));
+            BrokerProcess leader =
+                    cluster.node(cluster.asProcess(() -> cluster.leader(1, "orders")));
             Web survivor =
                     Web.of(client, cluster.node(cluster.leader(1, "orders") % 3 + 1).address());
             try (Web.Events staying = survivor.follow(records("orders", ""));
@@ -127,7 +128,7 @@ final class RecordRoutesUnderFaultsTest {
                     }
                 }
             }
-            broker.start();
+            broker.inJvm().start();
 
             Map<Long, String> stored = new HashMap<>();
             web.get(records("orders", "limit=10000"))

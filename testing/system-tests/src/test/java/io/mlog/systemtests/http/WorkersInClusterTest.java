@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ final class WorkersInClusterTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         client = HttpClient.newHttpClient();
-        cluster = ClusterProcesses.in(directory, 3);
+        cluster = ClusterProcesses.in(directory, 3).inJvm();
         cluster.start();
     }
 
@@ -69,7 +68,7 @@ final class WorkersInClusterTest {
     @Test
     void aConfirmedAcceptSurvivesTheLeaderAndAHeldRecordIsDeliveredAgain() throws Exception {
         createTopic("durable", 1);
-        int leader = cluster.leader(1, "durable");
+        int leader = cluster.asProcess(() -> cluster.leader(1, "durable"));
         Worker worker = new Worker(web(leader % 3 + 1), "durable");
         worker.web().post(records("durable", "input=lines"), "held\naccepted").expect(200);
         List<JsonNode> jobs = worker.receive("limit=2").records();
@@ -100,10 +99,12 @@ final class WorkersInClusterTest {
                                 cluster.addresses()))) {
             produceAndAwait(1, "before", consume);
             int coordinator =
-                    IntStream.rangeClosed(1, 3)
-                            .filter(WorkersInClusterTest::coordinates)
-                            .findFirst()
-                            .orElseThrow();
+                    cluster.asProcess(() ->
+                            cluster.view()
+                                    .coordinator(1, "__consumer_offsets", "printed")
+                                    .orElseThrow());
+            Await.until(LIMIT, "the loaded group", () -> coordinates(coordinator));
+            produceAndAwait(1, "again", consume);
 
             cluster.node(coordinator).kill9();
             try {
@@ -138,7 +139,7 @@ final class WorkersInClusterTest {
     }
 
     private static void restart(int node) throws Exception {
-        cluster.startAgain(List.of(node));
+        cluster.inJvm().startAgain(List.of(node));
         cluster.awaitConverged();
     }
 

@@ -7,7 +7,6 @@ import io.mlog.systemtests.harness.ApacheKafka;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
-import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +30,8 @@ final class DescribeLinkTest {
             assertThat(files.mlog("link", "list").ok().out()).isEqualTo("no links\n");
             assertThat(files.mlog("link", "describe", "old").err()).contains("does not exist");
             assertThat(broker.threadNames()).noneMatch(name -> name.contains("link"));
+            broker.stop();
+            broker.inJvm().start();
 
             String topic = Site.unique("described");
             source.createTopic(topic, 1);
@@ -83,24 +84,20 @@ final class DescribeLinkTest {
             assertThat(files.mlog("why", "cluster").out()).contains("Link old is paused");
             for (String change : List.of("create", "alter", "pause")) {
                 Await.eventually(() ->
-                        broker.process()
-                                .output()
+                        broker.output()
                                 .contains("\"what\":\"%s\",\"on\":\"link old\"".formatted(change)));
             }
         }
     }
 
     private static String awaitDescription(SecureFiles files, String text) {
-        // Without a variable, the repeated command needs no process.
-        Path config = files.client(SecureFiles.ADMIN).resolve("client.conf");
-        Launch describe =
-                Launch.bin("mlog", "link", "describe", "old", "--client-config=" + config);
+
         AtomicReference<String> output = new AtomicReference<>("");
         Await.until(
                 Site.LIMIT,
                 text,
                 () -> {
-                    output.set(Commands.run(Site.LIMIT, describe).ok().out());
+                    output.set(files.mlog("link", "describe", "old").ok().out());
                     return output.toString().contains(text);
                 });
         return output.toString();

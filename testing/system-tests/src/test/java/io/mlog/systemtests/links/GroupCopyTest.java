@@ -30,6 +30,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,9 +54,15 @@ class GroupCopyTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         source = Site.at(ApacheKafka.shared().address());
-        cluster = ClusterProcesses.in(directory, 2);
+        cluster = ClusterProcesses.in(directory, 2).inJvm();
         cluster.start();
         target = Site.at(cluster.addresses());
+    }
+
+    /** The rounds of a link would keep both sides busy during all later tests. */
+    @AfterEach
+    void pauseTheLink() throws Exception {
+        target.mlog("link", "pause", name);
     }
 
     @AfterAll
@@ -110,6 +117,7 @@ class GroupCopyTest {
 
     @Test
     void aGroupFollowsAfterTheCutoverUntilItCommitsLocallyAlsoAcrossARestart() throws Exception {
+        cluster.asProcesses();
         link(source);
         String staying = name + "-staying";
         source.commit(name, name, 0, 5);
@@ -120,11 +128,10 @@ class GroupCopyTest {
         target.commit(name, name, 0, 2);
         target.produce(name, 20, 40);
         assertThat(verify().ok().out()).contains("20 records", "keeps its local offsets");
-        cluster.node(1).kill9();
-        cluster.node(2).kill9();
+        cluster.kill9();
         source.commit(name, name, 0, 8);
         source.commit(staying, name, 0, 15);
-        cluster.startAgain(List.of(1, 2));
+        cluster.inJvm().startAgain();
 
         Await.until(
                 LIMIT,

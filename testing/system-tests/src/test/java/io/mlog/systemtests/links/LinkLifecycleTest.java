@@ -8,6 +8,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaRelease;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +34,10 @@ final class LinkLifecycleTest {
         String orders = prefix + "-orders";
         String later = prefix + "-later";
         String taken = prefix + "-taken";
-        try (BrokerProcess broker = started("target");
+        try (TestBroker broker = TestBroker.in(dir);
                 Site source = Site.at(ApacheKafka.shared(release).address());
                 Site target = Site.at(broker.address())) {
+            broker.start();
             source.createTopic(
                     orders, 1, "segment.ms=999000", "unclean.leader.election.enable=true");
             source.produce(orders, 0, 5);
@@ -164,7 +166,7 @@ final class LinkLifecycleTest {
                                     .noneMatch(it -> it.startsWith("kafka-admin")));
 
             String unreachable = "127.0.0.1:" + Ports.firstOfFree(1);
-            first.flag("--advertise-client-addr", unreachable).start();
+            first.flag("--advertise-client-addr", unreachable).inJvm().start();
             assertRejected(target, "create old --dry-run" + from, "advertises " + unreachable);
         }
     }

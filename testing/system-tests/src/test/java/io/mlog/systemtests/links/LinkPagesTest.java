@@ -81,7 +81,7 @@ final class LinkPagesTest {
             standby.produce(TOPIC, 30, 60);
             assertGroupReads(standby, 0, 60);
 
-            first.start();
+            first.inJvm().start();
             page.run("rollback");
             page.assertAllWereRun();
 

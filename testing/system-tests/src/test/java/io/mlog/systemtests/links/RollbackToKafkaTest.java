@@ -257,9 +257,9 @@ class RollbackToKafkaTest {
                                     old.ends(topic).getOrDefault(new TopicPartition(topic, 1), 0L)
                                             > 0);
                 }
-                IntStream.rangeClosed(1, brokers).forEach(node -> cluster.node(node).kill9());
+                cluster.kill9();
             }
-            cluster.startAgain();
+            cluster.inJvm().startAgain();
             RollbackToMlogTest.assertReadOnly(target, topic);
             Await.until(
                     Site.LIMIT, "the repeated rollback", () -> rollBack(target).ok().exit() == 0);

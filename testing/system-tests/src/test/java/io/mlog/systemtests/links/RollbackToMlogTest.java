@@ -15,6 +15,7 @@ import io.mlog.systemtests.harness.Logins;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
 import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import io.mlog.systemtests.tiering.StoreDirectory;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.net.URI;
@@ -60,10 +61,10 @@ class RollbackToMlogTest {
     /** At full size, both clusters have three brokers. */
     @BeforeAll
     static void start(@TempDir Path first, @TempDir Path second) throws Exception {
-        primaries = ClusterProcesses.in(first, Scale.of(1, 3) > 1 ? 3 : 1);
+        primaries = ClusterProcesses.in(first, Scale.of(1, 3) > 1 ? 3 : 1).inJvm();
         StoreDirectory store = StoreDirectory.in(first);
         brokers(primaries).forEach(broker -> broker.flag(store.flags()));
-        standbys = ClusterProcesses.in(second, primaries.size());
+        standbys = ClusterProcesses.in(second, primaries.size()).inJvm();
         StoreDirectory standbyStore = StoreDirectory.in(second);
         brokers(standbys).forEach(broker -> broker.flag(standbyStore.flags()));
         if (standbys.size() > 1) {
@@ -135,6 +136,7 @@ class RollbackToMlogTest {
 
     @Test
     void aFailbackEndsWithEqualLogsAndASavedTail() throws Exception {
+        primaries.asProcesses();
         String tiered = topic + "-tiered";
         List<String> all = List.of(topic, tiered, topic + "-compacted");
         primary.createTopic(topic, 1);
@@ -164,8 +166,7 @@ class RollbackToMlogTest {
         moveToRemoteStore(primary, tiered);
         primary.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
         primary.produce(topic, 105, 106);
-        brokers(primaries).forEach(BrokerProcess::kill9);
-
+        primaries.kill9();
         standbys.startAgain();
         link("failover").ok();
         String added = register(standbys.node(1), "added", "string");
@@ -177,7 +178,7 @@ class RollbackToMlogTest {
         standby.commit(topic, topic, 0, end);
         assertThat(link("rollback").err()).contains("nothing was changed");
 
-        primaries.startAgain();
+        primaries.inJvm().startAgain();
         standby.awaitOutput(
                 "this cluster lacks: %s-0 up to offset".formatted(topic), "why", "cluster");
         standby.awaitOutput(
@@ -201,6 +202,7 @@ class RollbackToMlogTest {
 
     @Test
     void aRollbackWaitsForOpenTransactionsAndSurvivesAnAbortAndACrash() throws Exception {
+        standbys.asProcesses();
         primary.createTopic(topic, 1);
         standby.link(topic, primary, topic);
         link("cutover").ok();
@@ -219,8 +221,8 @@ class RollbackToMlogTest {
             assertReadOnly(primary, topic);
 
             standby.awaitOutput("waiting for an open transaction", impatient);
-            brokers(standbys).forEach(BrokerProcess::kill9);
-            standbys.startAgain();
+            standbys.kill9();
+            standbys.inJvm().startAgain();
             assertReadOnly(standby, topic);
             producer.commitTransaction();
         }
@@ -262,7 +264,7 @@ class RollbackToMlogTest {
     @Timeout(900)
     void aChainOfThreeClustersHasNoProducerIdCollision(@TempDir Path directory) throws Exception {
         String other = topic + "-other";
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 1);
+        try (TestCluster cluster = TestCluster.in(directory, 1);
                 Logins logins = Logins.securing(directory.resolve("security"), cluster)) {
             cluster.start();
             logins.admit();
@@ -326,7 +328,7 @@ class RollbackToMlogTest {
                 if (primaries.size() > 1) {
                     assertThat(secure.mlog(rollback).err())
                             .contains("cluster-key", "nothing was changed");
-                    brokers(primaries).forEach(BrokerProcess::kill9);
+                    primaries.kill9();
                     setClusterKey(primaries);
                     primaries.startAgain();
                     Await.until(Site.LIMIT, "the leaders", () -> !primary.ends(other).isEmpty());

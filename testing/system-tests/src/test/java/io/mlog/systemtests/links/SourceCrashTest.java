@@ -84,7 +84,7 @@ final class SourceCrashTest {
         write("live", "lost", "lost", "epochs", "epochs", "legacy", "corrupt", "corrupt");
         flipLastByte();
         new RawLog(source, "epochs").awaitCompactionOf(29);
-        broker.start();
+        broker.inJvm().start();
         target.link("late", source, "epochs|tailless|legacy|corrupt");
     }
 

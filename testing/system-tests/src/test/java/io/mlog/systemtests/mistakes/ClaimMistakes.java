@@ -88,7 +88,7 @@ abstract class ClaimMistakes {
     void aSourceThatReturnsKeepsTheRecordsOfTheRestoredCluster() throws Exception {
         source.kill9();
         TestBroker restored = restored("restored");
-        source.start();
+        source.inJvm().start();
 
         deleteTopicAndCollect(source);
 

@@ -68,7 +68,7 @@ abstract class LagMistakes {
             from = store + "/" + backUp(first);
         }
 
-        try (BrokerProcess second = broker("second", store)) {
+        try (BrokerProcess second = broker("second", store).inJvm()) {
             second.start();
             BackupStore.restore(second.address(), from, "--yes").ok();
             produce(second);
@@ -79,7 +79,7 @@ abstract class LagMistakes {
 
     @Test
     void metricsAndChartsMarkALagThatLeavesOutPartitions() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3).inJvm();
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
             cluster.start();
             admin.createTopic("orders", 3, 1, Map.of());
@@ -93,12 +93,14 @@ abstract class LagMistakes {
             String id = admin.describeGroup("job").group().coordinatorNodeId();
             int coordinator = Integer.parseInt(id.substring("node-".length()));
 
+            BrokerProcess other = cluster.node(coordinator % 3 + 1).asProcess();
+            cluster.awaitConverged();
             awaitSample(
                     cluster.node(coordinator),
                     "mlog_group_lag_unknown_partitions{group=\"job\",topic=\"orders\"} 2.0\n");
-            assertThat(charted(admin, "lag")).containsExactly(3L);
+            Await.until(LIMIT, "the whole lag", () -> charted(admin, "lag").equals(List.of(3L)));
 
-            cluster.node(coordinator % 3 + 1).kill9();
+            other.kill9();
             Await.until(LIMIT, "a partial lag", () -> charted(admin, "partialLag").contains(2L));
         }
     }

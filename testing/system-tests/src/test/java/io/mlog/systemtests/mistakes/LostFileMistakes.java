@@ -36,7 +36,7 @@ abstract class LostFileMistakes {
             broker.kill9();
             Files.write(journal.resolve("0000000000.journal"), new byte[0]);
 
-            broker.start();
+            broker.inJvm().start();
             broker.stop();
             broker.start();
 

@@ -29,8 +29,9 @@ abstract class OldCopyMistakes {
     @Test
     void anOldCopyOfTheLastInSyncReplicaDoesNotTruncateTheOthers() throws Exception {
         try (TestCluster cluster = TestCluster.in(directory, 3, node -> node == 2)) {
+            BrokerProcess restored = cluster.process(2).inJvm();
             cluster.start();
-            BrokerProcess restored = cluster.process(2);
+
             TestBroker follower = cluster.node(3);
             Workload workload = new Workload(cluster.node(1).address());
             try (Admin admin = KafkaClients.admin(workload.address())) {

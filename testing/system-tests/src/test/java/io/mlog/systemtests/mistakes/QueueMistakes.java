@@ -52,7 +52,7 @@ abstract class QueueMistakes {
         store = Files.createDirectory(directory.resolve("store"));
         broker =
                 BrokerProcess.in(directory.resolve("data"))
-                        .environment("MLOG_HEAP", "256m")
+                        .inJvm()
                         .flag("--remote-store", "file://" + store)
                         .flag("--remote-upload-ms", "200")
                         .flag("--remote-delete-delay-ms", "500")
@@ -74,6 +74,7 @@ abstract class QueueMistakes {
 
     @Test
     void recordsThatDoNotFitIntoAResponseKeepTheirDeliveries() throws Exception {
+        broker.environment("MLOG_HEAP", "256m").asProcess();
         configure("share.delivery.count.limit", "2");
         try (var producer = producer("zstd")) {
             for (int i = 0; i < 1000; i++) {

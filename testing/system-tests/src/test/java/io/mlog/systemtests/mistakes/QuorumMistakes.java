@@ -69,7 +69,8 @@ abstract class QuorumMistakes {
             cluster.startAgain(List.of(2, 3));
             new Workload(cluster.node(2).address()).write("later", 0, 10);
             backUp(cluster.node(2));
-            survivor.start();
+            survivor.inJvm().start();
+
             workload.write("orders", 50, 100);
             workload.assertHas("orders", 100);
             assertThat(survivor.http("/schemas/ids/" + schemaId).body()).contains("int");
@@ -79,7 +80,7 @@ abstract class QuorumMistakes {
             cluster.node(3).kill9();
             Why why = new Why(survivor.address());
             Finding foreign = why.await("FOREIGN_HISTORY");
-            try (BrokerProcess rescue = BrokerProcess.in(directory.resolve("rescue"))) {
+            try (TestBroker rescue = TestBroker.in(directory.resolve("rescue"))) {
                 rescue.flag(store.flags()).start();
                 Commands.run(
                                 LIMIT,
@@ -102,7 +103,7 @@ abstract class QuorumMistakes {
             assertThat(rejected.err()).contains("is an outdated copy", "lost-in-recovery");
             Folders.delete(cluster.node(2).dataDir());
             Folders.delete(cluster.node(3).dataDir());
-            cluster.startAgain(List.of(2, 3));
+            cluster.inJvm().startAgain(List.of(2, 3));
             cluster.awaitConverged();
             Commands.run(
                             LIMIT,
@@ -156,7 +157,7 @@ abstract class QuorumMistakes {
                                     "node-2",
                                     "--yes"))
                     .ok();
-            cluster.startAgain(List.of(1, 2));
+            cluster.inJvm().startAgain(List.of(1, 2));
 
             workload.write("orders", 50, 100);
             workload.assertHas("orders", 100);

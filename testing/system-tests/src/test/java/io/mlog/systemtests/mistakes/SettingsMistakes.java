@@ -43,6 +43,7 @@ abstract class SettingsMistakes {
                                 "--retention-ms",
                                 node == 2 ? "7" : "604800000");
             }
+            cluster.process(3).inJvm();
             cluster.start();
             admin.createTopic("orders", 3, 3, Map.of());
             admin.createTopic("expired", 3, 3, Map.of());
@@ -129,7 +130,8 @@ abstract class SettingsMistakes {
             admin.commitOffset("readers", new TopicPartition("orders", 0), 0);
             mlog(broker, "cluster backup");
             broker.stop();
-            broker.start();
+            broker.inJvm().start();
+
             Why why = new Why(broker.address());
             why.await("STORE_REMOVED");
 

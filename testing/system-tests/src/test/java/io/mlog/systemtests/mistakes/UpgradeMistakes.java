@@ -121,7 +121,7 @@ abstract class UpgradeMistakes {
                             "mlog", "cluster", "recover", survivor.dataDir().toString(), "--yes");
             assertThat(Commands.run(LIMIT, recover).err()).contains("add --finish-upgrade");
             Commands.run(LIMIT, recover.with("--finish-upgrade")).ok();
-            survivor.start();
+            survivor.inJvm().start();
             assertThat(workload.register("long")).isGreaterThan(1_000_000);
         }
     }

@@ -10,6 +10,7 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.tiering.backup.Backup;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class RestoreFaultsTest {
     void copyTheStore() throws Exception {
         store = new BackupStore(directory.resolve("store"));
         Folders.copy(shared.resolve("store"), store.root());
-        broker = store.configure(BrokerProcess.in(directory.resolve("new")));
+        broker = store.configure(BrokerProcess.in(directory.resolve("new")).inJvm());
     }
 
     @AfterEach
@@ -93,7 +94,7 @@ class RestoreFaultsTest {
 
     @Test
     void anInterruptedRestoreRejectsWritesAndContinuesAfterAKill() throws Exception {
-        broker.start();
+        broker.asProcess().start();
         Path orders = store.root().resolve(source).resolve("logs").resolve(ordersId);
         Path hidden = Files.move(orders, directory.resolve("hidden"));
 
@@ -103,7 +104,7 @@ class RestoreFaultsTest {
         assertThat(failed.err())
                 .contains("orders-0 cannot be restored", "--without-records orders:0 ");
         broker.kill9();
-        broker.start();
+        broker.inJvm().start();
         try (Shop shop = new Shop(broker.address())) {
             assertThat(shop.kafka.listTopics().names().get())
                     .contains("a0")
@@ -241,7 +242,7 @@ class RestoreFaultsTest {
 
     @Test
     void aRestoredClusterCanBeRestoredAgainAndThenDeletesTheObjectsOfBoth() throws Exception {
-        broker.start();
+        broker.asProcess().start();
         restore(broker.address(), store.url(), "--yes", "--take-over").ok();
         String second;
         try (Shop shop = new Shop(broker.address())) {
@@ -256,7 +257,7 @@ class RestoreFaultsTest {
         }
         broker.kill9();
 
-        try (BrokerProcess third = store.configure(BrokerProcess.in(directory.resolve("third")))) {
+        try (TestBroker third = store.configure(TestBroker.in(directory.resolve("third")))) {
             third.flag("--remote-delete-delay-ms", "500").start();
             assertThat(restore(third.address(), store.url()).err())
                     .contains(

@@ -65,9 +65,7 @@ class RestoreKillsTest {
             ordersId = shop.topicId("orders");
             pricesId = shop.topicId("prices");
             source = original.awaitBackup(lost.addresses(), Shop.UNTIERED);
-            for (int node = 1; node <= NODES; node++) {
-                lost.node(node).kill9();
-            }
+            lost.kill9();
         }
     }
 
@@ -105,7 +103,7 @@ class RestoreKillsTest {
             putBack(prices);
 
             assertFinishes(command);
-            cluster.startAgain(List.of(second));
+            cluster.inJvm().startAgain(List.of(second));
         }
         verifyEverythingIsBack();
     }
@@ -128,7 +126,7 @@ class RestoreKillsTest {
 
             assertFinishes(command);
             cluster.node(deposed).kill9();
-            cluster.startAgain(List.of(deposed));
+            cluster.inJvm().startAgain(List.of(deposed));
         }
         verifyEverythingIsBack();
     }

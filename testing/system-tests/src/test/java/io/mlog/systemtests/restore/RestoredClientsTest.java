@@ -56,9 +56,7 @@ class RestoredClientsTest {
             ignored.add(InternalTopics.CONSUMER_OFFSETS);
             ignored.add(InternalTopics.SHARE_GROUP_STATE);
             store.awaitBackup(lost.addresses(), ignored);
-            for (int node = 1; node <= lost.size(); node++) {
-                lost.node(node).kill9();
-            }
+            lost.kill9();
         }
         Folders.delete(directory.resolve("lost"));
 

@@ -183,11 +183,12 @@ class SchemaRegistryTest {
     void concurrentRegistrationsLoseNoIdWhileLeadersAreKilled() throws Exception {
         int schemas = Scale.of(200, 1000);
         Map<Integer, Integer> ids = new ConcurrentHashMap<>();
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3).inJvm();
                 ExecutorService clients = Executors.newFixedThreadPool(Scale.of(10, 100))) {
             cluster.start();
             ids.put(1, id(registry.register(cluster.node(1), "s1", "AVRO", fixed(1))));
             cluster.awaitConverged();
+            cluster.asProcess(() -> cluster.leader(1, "_schemas"));
             List<Future<Integer>> done =
                     IntStream.rangeClosed(2, schemas)
                             .mapToObj(size ->
@@ -199,9 +200,9 @@ class SchemaRegistryTest {
             for (int registered : List.of(50, 350, 650).subList(0, Scale.of(1, 3))) {
                 Await.until(LIMIT, registered + " registrations", () -> ids.size() >= registered);
                 cluster.awaitConverged();
-                int leader = cluster.leader(1, "_schemas");
+                int leader = cluster.asProcess(() -> cluster.leader(1, "_schemas"));
                 cluster.node(leader).kill9();
-                cluster.startAgain(List.of(leader));
+                cluster.inJvm().startAgain(List.of(leader));
             }
             for (Future<Integer> each : done) {
                 each.get();

@@ -24,6 +24,7 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.harness.TestBroker;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -289,7 +290,7 @@ class SecureCommandsTest {
 
     @Test
     void anOpenBrokerTellsThatItHasNeitherTlsNorLogins() throws Exception {
-        try (BrokerProcess open = BrokerProcess.in(folder.resolve("open"))) {
+        try (TestBroker open = TestBroker.in(folder.resolve("open"))) {
             open.start();
 
             Refused.assertAtOnce(

@@ -29,7 +29,7 @@ final class AddingAStoreTest {
     void theConfigsHaveNoEffectUntilTheBrokerStartsWithAStore(@TempDir Path folder)
             throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
-            broker.start();
+            broker.inJvm().start();
             createWithoutEffect(broker);
             broker.stop();
 
@@ -38,6 +38,7 @@ final class AddingAStoreTest {
                             "file://" + Files.createDirectory(folder.resolve("store")))
                     .flag("--remote-upload-ms", "300")
                     .flag("--retention-check-interval-ms", "100")
+                    .asProcess()
                     .start();
             awaitLine(broker, "begin to upload their records to the remote store: orders");
             readFromTheStore(broker);

@@ -32,7 +32,7 @@ class RemoteLifecycleTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         store = StoreDirectory.in(directory);
-        broker = BrokerProcess.in(directory.resolve("data")).flag(store.flags());
+        broker = BrokerProcess.in(directory.resolve("data")).flag(store.flags()).inJvm();
         broker.start();
         admin = KafkaClients.admin(broker.address());
     }
@@ -137,11 +137,12 @@ class RemoteLifecycleTest {
 
     @Test
     void killedBrokerServesAndContinuesItsRemoteLog() throws Exception {
+        broker.asProcess();
         TieredTopic topic = filled("killed");
         try (Numbered records = new Numbered(broker.address(), topic)) {
             records.write(PER_OBJECT);
             broker.kill9();
-            broker.start();
+            broker.inJvm().start();
             topic.awaitOnlyRemote(records.write(PER_OBJECT));
             records.verify();
         }

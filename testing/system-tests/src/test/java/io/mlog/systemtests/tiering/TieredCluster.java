@@ -32,9 +32,15 @@ public final class TieredCluster implements AutoCloseable {
     }
 
     public static TieredCluster start(Path directory) throws Exception {
-        TieredCluster cluster =
-                new TieredCluster(
-                        StoreDirectory.in(directory), ClusterProcesses.in(directory, ALL.size()));
+        return start(directory, ClusterProcesses.in(directory, ALL.size()).inJvm());
+    }
+
+    static TieredCluster startProcesses(Path directory) throws Exception {
+        return start(directory, ClusterProcesses.in(directory, ALL.size()));
+    }
+
+    private static TieredCluster start(Path directory, ClusterProcesses brokers) throws Exception {
+        TieredCluster cluster = new TieredCluster(StoreDirectory.in(directory), brokers);
         try {
             cluster.start();
         } catch (Exception | AssertionError failure) {
@@ -70,11 +76,18 @@ public final class TieredCluster implements AutoCloseable {
         return Objects.requireNonNull(byId.get(id));
     }
 
+    /** Restarts a broker as a process, which can be killed. Its later starts are in the JVM. */
+    BrokerProcess process(int id) throws Exception {
+        BrokerProcess broker = broker(id).asProcess().inJvm();
+        processes.awaitConverged();
+        return broker;
+    }
+
     public String addresses() {
         return processes.addresses();
     }
 
-    /** Kills a broker, and starts it again with an empty disk. */
+    /** Kills a {@link #process}, and starts it again with an empty disk. */
     void wipe(int id) throws Exception {
         broker(id).kill9();
         Folders.delete(broker(id).dataDir());
@@ -102,7 +115,7 @@ public final class TieredCluster implements AutoCloseable {
         ClusterView view = new ClusterView(processes);
         for (int node : ALL) {
             BrokerProcess broker = processes.node(node);
-            if (broker.process().isAlive()
+            if (broker.isRunning()
                     && replicas.stream().map(this::broker).noneMatch(broker::equals)) {
                 topic.await(
                         "node-" + node + " has no replica",

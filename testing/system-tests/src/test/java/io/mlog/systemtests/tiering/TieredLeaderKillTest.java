@@ -26,7 +26,7 @@ class TieredLeaderKillTest {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void readerFromOffsetZeroGetsIdenticalBytesAndNoOrphanRemains(@TempDir Path directory)
             throws Exception {
-        try (TieredCluster cluster = TieredCluster.start(directory)) {
+        try (TieredCluster cluster = TieredCluster.startProcesses(directory)) {
             TieredTopic topic =
                     TieredTopic.create(
                             cluster.admin,

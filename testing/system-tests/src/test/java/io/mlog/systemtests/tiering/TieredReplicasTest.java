@@ -46,6 +46,7 @@ class TieredReplicasTest {
     @Test
     @Tag("scaled")
     void newReplicaCopiesOnlyTheTail() throws Exception {
+        BrokerProcess added = cluster.process(2);
         TieredTopic topic =
                 TieredTopic.create(
                         cluster.admin,
@@ -65,11 +66,11 @@ class TieredReplicasTest {
         long end = Numbered.write(cluster.addresses(), topic, TAIL_MIB * Numbered.PER_MIB);
         assertThat(topic.localStart()).as("the leader has more than the tail").isLessThan(uploaded);
 
-        long before = writtenBytes(cluster.broker(2));
+        long before = writtenBytes(added);
         cluster.reassign(topic, List.of(2));
 
         // Records may be written to the journal as well as to their segment.
-        assertThat(writtenBytes(cluster.broker(2)) - before)
+        assertThat(writtenBytes(added) - before)
                 .isBetween((long) TAIL_MIB << 20, (8L * TAIL_MIB) << 20);
         assertThat(topic.localStart()).isEqualTo(uploaded);
         for (long from : List.of(0L, uploaded / 2, uploaded - 1000)) {
@@ -154,6 +155,8 @@ class TieredReplicasTest {
 
     @Test
     void uncleanElectionLosesNothingThatWasUploaded() throws Exception {
+        cluster.process(2);
+        cluster.process(3);
         TieredTopic topic =
                 TieredTopic.with(
                         cluster.admin,
@@ -190,6 +193,7 @@ class TieredReplicasTest {
 
     @Test
     void formerLeaderSavesTheRecordsThatAnUncleanElectionLost() throws Exception {
+        cluster.process(3);
         TieredTopic topic =
                 TieredTopic.create(
                         cluster.admin,
@@ -278,6 +282,7 @@ class TieredReplicasTest {
 
     @Test
     void wipedOnlyReplicaContinuesAfterTheRemoteLog() throws Exception {
+        cluster.process(3);
         TieredTopic topic =
                 TieredTopic.create(cluster.admin, "wiped", List.of(3), Map.of(UNCLEAN, "true"));
         try (Numbered records = new Numbered(cluster.addresses(), topic)) {
@@ -291,6 +296,7 @@ class TieredReplicasTest {
 
     @Test
     void backupOfACompactedTopicIsRewrittenAndKeepsDeletedKeysDeleted() throws Exception {
+        cluster.process(2);
         TieredTopic topic =
                 TieredTopic.with(
                         cluster.admin,

@@ -56,7 +56,7 @@ class TransactionFaultsTest {
             shop.sendOffset(begin(shop.producer("forgotten"), "fenced"), 9);
 
             broker.kill9();
-            broker.start();
+            broker.inJvm().start();
 
             shop.assertCommitted("first");
             till.commitTransaction();
@@ -109,8 +109,8 @@ class TransactionFaultsTest {
     @Test
     void transactionsAndGroupsOutliveTheBrokerThatTheyBeganWith() throws Exception {
         BrokerProcess first = broker();
-        BrokerProcess second = broker("--peer", first.gossipAddress());
-        BrokerProcess third = broker("--peer", first.gossipAddress());
+        BrokerProcess second = broker("--peer", first.gossipAddress()).inJvm();
+        BrokerProcess third = broker("--peer", first.gossipAddress()).inJvm();
         first.start();
         try (Shop shop =
                 new Shop(String.join(",", first.address(), second.address(), third.address()))) {

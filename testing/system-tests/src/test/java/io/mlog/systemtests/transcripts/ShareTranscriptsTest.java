@@ -1,6 +1,6 @@
 package io.mlog.systemtests.transcripts;
 
-import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class ShareTranscriptsTest {
     @TempDir static Path directory;
-    private static BrokerProcess broker;
+    private static TestBroker broker;
     private static Transcripts transcripts;
 
     @BeforeAll
     static void start() throws Exception {
-        broker = BrokerProcess.in(directory);
+        broker = TestBroker.in(directory);
         broker.start();
         transcripts = new Transcripts(broker.rpcPort(), "common", "mlog");
     }
