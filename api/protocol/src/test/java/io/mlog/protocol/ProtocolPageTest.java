@@ -26,12 +26,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Generates the messages and error codes of the manual, and checks the examples. */
+@Tag("long")
 class ProtocolPageTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final ManualPage PAGE = ManualPage.at("reference/json-rpc.md");

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A fetch visits only the partitions that have changed, and misses no change. */
 @Timeout(300)
+@Tag("long")
 final class IncrementalFetchTest {
     private static final int PARTITIONS = 24;
     private static final int WAIT_MS = 500;

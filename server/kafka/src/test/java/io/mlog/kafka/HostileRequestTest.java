@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Whatever bytes come, there is one reply, no exception, and no more memory than the limits say.
  */
+@Tag("long")
 final class HostileRequestTest {
     private final KafkaExchange kafka = new KafkaExchange();
 

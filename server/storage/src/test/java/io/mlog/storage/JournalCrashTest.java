@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("scaled")
 @Timeout(600)
+@Tag("long")
 class JournalCrashTest {
     private static final int SEEDS = Scale.of(50, 200);
     private static final int LIVES = 4;

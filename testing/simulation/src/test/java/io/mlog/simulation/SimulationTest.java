@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
  */
 final class SimulationTest {
     private static final int EVENTS = Integer.getInteger("simulation.events", 1000);
-    private static final long SEEDS = Long.getLong("simulation.seeds", Scale.of(250, 5000));
+    private static final long SEEDS = Long.getLong("simulation.seeds", Scale.of(62, 5750));
     private static final boolean EXPLORES = Long.getLong("simulation.seeds") != null;
     private static final long TIERED = Simulation.FIRST_TIERING_SEED;
 
@@ -76,6 +76,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void seedsThatFailedOnceDoNotFailAgain() throws IOException {
         for (String line : regressions()) {
             String[] words = line.split("\\s+", 3);

@@ -7,11 +7,13 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Generates docs/reference/cli.md from the help texts, and leaves out what they repeat. */
+@Tag("long")
 final class CliReferenceTest {
     private static final ManualPage PAGE = ManualPage.at("reference/cli.md");
     private static final int WIDTH = 100;

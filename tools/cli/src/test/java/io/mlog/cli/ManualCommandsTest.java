@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -19,6 +20,7 @@ import picocli.CommandLine;
  * Every {@code mlog} command that the manual prints has existing subcommands and options. The
  * commands are not run and their values are not checked, because many values are placeholders.
  */
+@Tag("long")
 final class ManualCommandsTest {
     private static final Path ROOT = Path.of(System.getProperty("mlog.root", "../.."));
     private static final Pattern CODE =

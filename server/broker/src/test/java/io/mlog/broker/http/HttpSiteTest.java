@@ -36,12 +36,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who gets which page. The console is a stand-in that says whom it serves. */
+@Tag("long")
 class HttpSiteTest implements Frontends, Pages {
     private static final String TOKEN = "a-token-for-prometheus";
     private static final String OWN_PAGE = "sec-fetch-site: same-origin";

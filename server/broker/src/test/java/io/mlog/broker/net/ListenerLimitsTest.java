@@ -9,11 +9,13 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Time limits, numbers and memory that no client can exceed. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 class ListenerLimitsTest {
     /** On the system's clock; the other limits of time are {@link ConnectionTest}'s. */
     @Test

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * half a minute here, longer than any test: whatever had to wait for the end of one would fail.
  */
 @ExtendWith(Leaks.class)
+@Tag("long")
 final class ReplicationOnSocketsTest {
     private static final int LONG_POLL_MS = 30_000;
 

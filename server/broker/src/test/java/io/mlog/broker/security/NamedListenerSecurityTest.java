@@ -22,12 +22,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS and authentication that differ between the listeners of one broker. */
+@Tag("long")
 final class NamedListenerSecurityTest {
     private static final ListTopics.Request LIST = new ListTopics.Request();
     private static final String LISTENERS =

@@ -20,12 +20,14 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One user fills a limit of a running broker, and another user is still served. */
 @Timeout(120)
+@Tag("long")
 class UserLimitsTest {
     private static final long HEAP_BYTES = 32 << 20;
     private static final int CONNECTIONS = 100;

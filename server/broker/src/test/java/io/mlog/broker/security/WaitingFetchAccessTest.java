@@ -31,6 +31,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Fetches that wait while their user loses access. A test's user, topic and group have one name.
  */
 @Timeout(120)
+@Tag("long")
 final class WaitingFetchAccessTest {
     private static final int WAIT_MS = 30_000;
 

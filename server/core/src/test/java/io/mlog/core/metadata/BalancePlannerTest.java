@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 /** Plans for random clusters, judged by scores that this test computes on its own. */
 @Tag("scaled")
 @Timeout(600)
+@Tag("long")
 class BalancePlannerTest {
     private static final int SEEDS = Scale.of(120, 400);
     private static final int MOST_ROUNDS = 8;

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class ProtobufParsingTest {
     @ParameterizedTest
     @ValueSource(strings = {"order", "legacy", "edition", "groups"})

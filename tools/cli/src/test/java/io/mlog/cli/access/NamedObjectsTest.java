@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Names as arguments, and names with control characters, against a running broker. */
 @Timeout(120)
+@Tag("long")
 final class NamedObjectsTest {
     private static final String NAME = "a\033[2J\nb";
     private static final String ESCAPED = "a\\u001b[2J\\u000ab";
