@@ -21,7 +21,8 @@ import org.apache.kafka.server.share.fetch.RecordState;
 
 /**
  * Estimates the heap of the share coordinator, which does not track it, from the records that it
- * loads and writes. Any thread; guarded by its monitor.
+ * loads and writes. It also notes the new keys that no leader has read. Any thread; guarded by its
+ * monitor.
  *
  * <p>The group coordinator has paid for each key with a few ranges of offsets. Further ranges draw
  * on a third of {@link MemoryKind#SHARE_GROUPS}. That third is divided among the brokers, because a
