@@ -34,7 +34,7 @@ public final class LogMaintenance implements Feature {
     /** Most partitions named in a line of the log. */
     private static final int NAMED = 5;
 
-    /** Bytes of closed segments whose checksums are checked each second. */
+    /** Bytes whose checksums are checked each second. */
     private static final int SCRUB_BYTES = 4 << 20;
 
     /**

@@ -52,6 +52,11 @@ public final class FileCache implements FileStore {
     }
 
     @Override
+    public long uptimeMs() {
+        return store.uptimeMs();
+    }
+
+    @Override
     public boolean isOutOfDescriptors() {
         return files.hasShortage();
     }

@@ -164,4 +164,9 @@ public interface FileStore {
         }
         delete(path);
     }
+
+    /** A monotonic clock, by which a check of a file's bytes expires. */
+    default long uptimeMs() {
+        return System.nanoTime() / 1_000_000;
+    }
 }

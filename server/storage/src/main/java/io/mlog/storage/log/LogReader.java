@@ -13,6 +13,7 @@ import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import io.mlog.storage.segment.SegmentSlice;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,13 +48,20 @@ final class LogReader {
                 continue;
             }
             RecordsSlice slice = null;
+            int cuts = segment.cuts();
             try {
                 checkNoHole(list, i, offset);
-                slice = slice(segment, offset, maxBytes, limitOffset, atLeastOneBatch);
-                return slice == null ? RecordsSlice.EMPTY : slice;
+                slice = slice(segment, cuts, offset, maxBytes, limitOffset, atLeastOneBatch);
+                if (segment.cuts() == cuts) {
+                    return slice == null ? RecordsSlice.EMPTY : slice;
+                }
+                // The boundaries are from before a truncation, so the read is repeated.
+                slice = null;
             } catch (CorruptBatchException e) {
-                segment.distrust();
-                throw log.health().damaged(e.damage());
+                if (log.isUnchanged(segment, cuts)) {
+                    segment.distrust();
+                    throw log.health().damaged(e.damage());
+                }
             } catch (IOException e) {
                 throw unreadable(segment, e);
             } finally {
@@ -85,7 +93,12 @@ final class LogReader {
     }
 
     private @Nullable RecordsSlice slice(
-            Segment segment, long offset, int maxBytes, long limitOffset, boolean atLeastOneBatch)
+            Segment segment,
+            int cuts,
+            long offset,
+            int maxBytes,
+            long limitOffset,
+            boolean atLeastOneBatch)
             throws IOException, CorruptBatchException {
         Boundaries known = segment.boundaries();
         BatchBoundary end = segment.end();
@@ -107,13 +120,13 @@ final class LogReader {
                 to = log.search().afterFirst(segment, from, top);
             }
         }
-        to = checked(segment, from, to);
+        to = checked(segment, cuts, from, to);
         known.remember(to);
         return new SegmentSlice(segment, from, to);
     }
 
     /** End of the part that may be served. */
-    private BatchBoundary checked(Segment segment, BatchBoundary from, BatchBoundary to)
+    private BatchBoundary checked(Segment segment, int cuts, BatchBoundary from, BatchBoundary to)
             throws IOException, CorruptBatchException {
         if (!segment.needsCheck(from.position(), to.position())) {
             return to;
@@ -121,7 +134,7 @@ final class LogReader {
         SegmentSearch.Verified verified = log.search().verify(segment, log.epochs(), from, to);
         segment.checked(from.position(), verified.end().position());
         Damage damage = verified.damage();
-        if (damage != null) {
+        if (damage != null && log.isUnchanged(segment, cuts)) {
             log.health().damaged(damage);
         }
         return verified.end();
@@ -255,11 +268,29 @@ final class LogReader {
         return list[list.length - 1].end().offset();
     }
 
+    /**
+     * An I/O error counts as corruption, so that a leader resigns. Clients get a retriable error.
+     */
     MlogException unreadable(Segment segment, IOException e) {
         if (e instanceof NoDescriptorException shortage) {
             return shortage.retriable();
         }
-        LOGGER.error("cannot read {}", segment.path(), e);
+        if (e instanceof ClosedChannelException
+                || !log.isUnchanged(segment, segment.cuts())
+                || log.health().offlineReason().isPresent()) {
+            LOGGER.warn("cannot read {}: {}", segment.path(), e.toString());
+        } else {
+            segment.distrust();
+            var _ =
+                    log.health()
+                            .damaged(
+                                    new Damage(
+                                            segment.path().toString(),
+                                            0,
+                                            segment.baseOffset(),
+                                            "a readable file",
+                                            "an I/O error (" + e.getMessage() + ")"));
+        }
         return new MlogException(
                 ErrorCode.STORAGE_ERROR,
                 "cannot read "

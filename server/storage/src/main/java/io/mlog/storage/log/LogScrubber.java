@@ -8,22 +8,22 @@ import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Reads the closed segments of a log again and again and checks every checksum, to find decayed
- * bytes on the disk before a consumer needs them. One thread at a time; blocks.
+ * Reads the segments of a log again and again and checks every checksum, to find decayed bytes on
+ * the disk before a consumer needs them. One thread at a time; blocks.
  */
 final class LogScrubber {
-    private static final Logger LOGGER = LoggerFactory.getLogger(LogScrubber.class);
     private final LogState log;
+    private final LogReader reader;
     private long segmentBase = -1;
     private @Nullable Segment begun;
+    private int begunCuts;
     private @Nullable BatchBoundary next;
 
-    LogScrubber(LogState log) {
+    LogScrubber(LogState log, LogReader reader) {
         this.log = log;
+        this.reader = reader;
     }
 
     synchronized long scrub(int maxBytes) {
@@ -40,7 +40,7 @@ final class LogScrubber {
         } catch (NoDescriptorException later) {
             return 0;
         } catch (IOException e) {
-            LOGGER.error("cannot read {}", segment.path(), e);
+            var _ = reader.unreadable(segment, e);
             leave(segment);
             return 0;
         } finally {
@@ -70,13 +70,14 @@ final class LogScrubber {
         return (long) verified.end().position() - from.position();
     }
 
-    /** The segment in progress, or the first closed one after it, or else the first of all. */
+    /** The segment in progress, or the first one after it, or else the first of all. */
     private @Nullable Segment present() {
         Segment[] list = log.segments().list();
-        for (int i = 0; i < list.length - 1; i++) {
+        for (int i = 0; i < list.length; i++) {
             Segment segment = list[i];
             if (segment.baseOffset() >= segmentBase && segment.end().position() > 0) {
-                if (segment != begun) {
+                if (segment != begun || segment.cuts() != begunCuts) {
+                    begunCuts = segment.cuts();
                     begun = segment; // another segment, or the compacted form of it
                     segmentBase = segment.baseOffset();
                     next = null;
@@ -84,7 +85,7 @@ final class LogScrubber {
                 return segment;
             }
         }
-        boolean again = segmentBase >= 0 && list.length > 1;
+        boolean again = segmentBase >= 0;
         segmentBase = -1;
         next = null;
         return again ? present() : null;
@@ -96,8 +97,10 @@ final class LogScrubber {
     }
 
     private void leaveDamaged(Segment segment, Damage damage) {
-        segment.distrust();
-        log.health().damaged(damage);
+        if (log.isUnchanged(segment, begunCuts)) {
+            segment.distrust();
+            log.health().damaged(damage);
+        }
         leave(segment);
     }
 }

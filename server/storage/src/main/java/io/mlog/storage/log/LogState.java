@@ -62,6 +62,18 @@ final class LogState {
         return segments;
     }
 
+    /**
+     * Whether a reader can blame the disk for what it has found. It cannot if the segment was
+     * truncated or has left the log during the read.
+     *
+     * @param cuts the segment's number of truncations before the read
+     */
+    boolean isUnchanged(Segment segment, int cuts) {
+        Segment[] list = segments.list();
+        int at = LogSegments.floor(list, segment.baseOffset());
+        return at >= 0 && list[at] == segment && segment.cuts() == cuts;
+    }
+
     /** Segments that left the log and wait for their readers. */
     DroppedSegments dropped() {
         return dropped;

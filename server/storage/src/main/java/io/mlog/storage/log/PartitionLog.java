@@ -88,7 +88,7 @@ public final class PartitionLog {
         this.journal = new JournalLink(log, flush, shared);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
-        this.scrubber = new LogScrubber(log);
+        this.scrubber = new LogScrubber(log, reader);
         this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
         this.kept = new KeptSegments(log, journal);
@@ -285,6 +285,18 @@ public final class PartitionLog {
         return retention.expiredEnd(limits, nowMs, uptimeMs);
     }
 
+    /** The end of the first segments that together have at least so many bytes, or the log end. */
+    public long endOfFirstSegments(long bytes) {
+        long left = bytes;
+        for (Segment segment : log.segments().list()) {
+            left -= segment.end().position();
+            if (left <= 0) {
+                return segment.end().offset();
+            }
+        }
+        return logEndOffset();
+    }
+
     /** The time of the latest append to the segments that have offsets in this range. */
     public long lastAppendMs(long from, long to) {
         long latestMs = 0;
@@ -420,8 +432,8 @@ public final class PartitionLog {
 
     /**
      * Whole batches from the one that holds {@code offset} on, out of one segment, all below {@code
-     * limitOffset}. Bytes that this process has neither written nor checked are checked first,
-     * which may block on the disk.
+     * limitOffset}. Bytes that this process has neither written nor checked in the last ten seconds
+     * are checked first, which may block on the disk.
      *
      * @param maxBytes most bytes to return, at least 0
      * @param limitOffset first offset that must not be returned (high watermark, last stable
@@ -580,10 +592,10 @@ public final class PartitionLog {
     }
 
     /**
-     * Checks the next closed segment's checksums against the disk, at most {@code maxBytes} of
-     * them, beginning again after the last segment.
+     * Checks the next segment's checksums against the disk, at most {@code maxBytes} of them,
+     * beginning again after the last segment.
      *
-     * @return bytes checked; 0 when there is no closed segment
+     * @return bytes checked; 0 for an empty log
      */
     public long scrub(int maxBytes) {
         return scrubber.scrub(maxBytes);

@@ -145,6 +145,11 @@ public final class MemoryFileStore implements FileStore {
     }
 
     @Override
+    public long uptimeMs() {
+        return clockMs.getAsLong();
+    }
+
+    @Override
     public synchronized StoreFile open(Path file, Open how) throws IOException {
         alive();
         MemoryDirectory parent = parent(file);

@@ -296,7 +296,7 @@ public final class LogRecovery {
         }
         SegmentLoad known = load.endingAt(new BatchBoundary(knownEnd, size));
         long modified = context.store().lastModifiedMs(files.log());
-        notes.segments.add(Segment.active(context.store(), files, file, size, known, modified));
+        notes.segments.add(Segment.active(context.store(), files, file, known, modified));
     }
 
     /** The log ended below its start: none of it is readable. */

@@ -176,7 +176,7 @@ final class TailScan {
         }
         // The system does not repeat a write that failed in the previous process.
         copy(file, checkFrom, load.end().position(), file, checkFrom);
-        keep(files, file, checkFrom, load, modified);
+        keep(files, file, load, modified);
         return damage == null;
     }
 
@@ -198,13 +198,12 @@ final class TailScan {
                 load.end().position() + " bytes");
     }
 
-    private void keep(
-            SegmentFiles files, StoreFile file, int checkFrom, SegmentLoad load, long modified)
+    private void keep(SegmentFiles files, StoreFile file, SegmentLoad load, long modified)
             throws IOException {
         if (!notes.segments.isEmpty() && !notes.lastSegment().isSealed()) {
             notes.lastSegment().seal();
         }
-        Segment kept = Segment.active(context.store(), files, file, checkFrom, load, modified);
+        Segment kept = Segment.active(context.store(), files, file, load, modified);
         notes.segments.add(kept);
         notes.unforced.add(kept);
     }

@@ -1,6 +1,7 @@
 package io.mlog.storage.segment;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -13,28 +14,47 @@ public final class ScanBuffers {
     public static final int BYTES = 16 << 10;
 
     private static final int LONG_WALK_BYTES = 256 << 10;
-    private static final int KEPT = 8;
 
-    private final AtomicReferenceArray<@Nullable ByteBuffer> rack =
-            new AtomicReferenceArray<>(KEPT);
+    private final AtomicReferenceArray<@Nullable ByteBuffer> small = new AtomicReferenceArray<>(8);
+    private final AtomicReferenceArray<@Nullable ByteBuffer> large = new AtomicReferenceArray<>(2);
+    private final AtomicInteger largeBuffers = new AtomicInteger();
 
-    /** A window for a walk over so many bytes: a long walk gets a larger one, which is not kept. */
+    /**
+     * A window for a walk that reads so many bytes. A long walk needs fewer system calls with a
+     * large one, which is on the heap if the kept ones are in use.
+     */
     public ByteBuffer take(int walkedBytes) {
-        return walkedBytes <= LONG_WALK_BYTES ? take() : ByteBuffer.allocate(LONG_WALK_BYTES);
+        if (walkedBytes <= LONG_WALK_BYTES) {
+            return take();
+        }
+        ByteBuffer kept = takeFrom(large);
+        if (kept != null) {
+            return kept;
+        }
+        return largeBuffers.getAndUpdate(count -> Math.min(large.length(), count + 1))
+                        < large.length()
+                ? ByteBuffer.allocateDirect(LONG_WALK_BYTES)
+                : ByteBuffer.allocate(LONG_WALK_BYTES);
     }
 
     ByteBuffer take() {
-        for (int i = 0; i < KEPT; i++) {
+        ByteBuffer kept = takeFrom(small);
+        return kept != null ? kept : ByteBuffer.allocateDirect(BYTES);
+    }
+
+    private static @Nullable ByteBuffer takeFrom(AtomicReferenceArray<@Nullable ByteBuffer> rack) {
+        for (int i = 0; i < rack.length(); i++) {
             ByteBuffer buffer = rack.get(i);
             if (buffer != null && rack.compareAndSet(i, buffer, null)) {
                 return buffer;
             }
         }
-        return ByteBuffer.allocateDirect(BYTES);
+        return null;
     }
 
     public void giveBack(ByteBuffer buffer) {
-        for (int i = 0; i < KEPT && buffer.isDirect(); i++) {
+        var rack = buffer.capacity() == BYTES ? small : large;
+        for (int i = 0; i < rack.length() && buffer.isDirect(); i++) {
             if (rack.get(i) == null && rack.compareAndSet(i, null, buffer)) {
                 return;
             }

@@ -47,7 +47,7 @@ public final class Segment {
     private final SegmentFiles files;
     private final StoreFile file;
     private final AtomicInteger holders = new AtomicInteger(1);
-    private final VerifiedRanges verified;
+    private final VerifiedRanges verified = new VerifiedRanges();
     private final SegmentTimes times = new SegmentTimes();
     private volatile BatchBoundary end;
     private volatile Boundaries boundaries = new Boundaries();
@@ -69,16 +69,10 @@ public final class Segment {
     /** Set by every reader without synchronization; a lost update only costs a reload. */
     private boolean recentlyRead;
 
-    private Segment(
-            FileStore store,
-            SegmentFiles files,
-            StoreFile file,
-            int trustedFrom,
-            BatchBoundary end) {
+    private Segment(FileStore store, SegmentFiles files, StoreFile file, BatchBoundary end) {
         this.store = store;
         this.files = files;
         this.file = file;
-        this.verified = new VerifiedRanges(trustedFrom);
         this.end = end;
         this.transactions = new TransactionIndex(store, this, end.position() == 0);
     }
@@ -89,8 +83,7 @@ public final class Segment {
      */
     public static Segment create(FileStore store, SegmentFiles files) throws IOException {
         StoreFile file = store.openCached(files.log(), FileStore.Open.CREATE);
-        Segment segment =
-                new Segment(store, files, file, 0, new BatchBoundary(files.baseOffset(), 0));
+        Segment segment = new Segment(store, files, file, new BatchBoundary(files.baseOffset(), 0));
         segment.maxTimestamp = Long.MIN_VALUE;
         segment.index = SegmentIndex.empty(store, files);
         return segment;
@@ -109,7 +102,7 @@ public final class Segment {
             long maxTimestamp,
             @Nullable SegmentIndex index)
             throws IOException {
-        Segment segment = new Segment(store, files, file, Integer.MAX_VALUE, end);
+        Segment segment = new Segment(store, files, file, end);
         segment.index = index;
         segment.maxTimestamp = maxTimestamp;
         segment.timestampUnconfirmed = true;
@@ -121,8 +114,7 @@ public final class Segment {
     }
 
     /**
-     * A segment written by a compaction in place of older ones; this process wrote its bytes, so
-     * they need no check.
+     * A segment written by a compaction in place of older ones.
      *
      * @param index of the new segment, not in files yet
      * @param firstAppendMs of the segments it was made from
@@ -135,7 +127,7 @@ public final class Segment {
             long firstAppendMs)
             throws IOException {
         StoreFile file = store.openCached(files.log(), FileStore.Open.WRITE);
-        Segment segment = new Segment(store, files, file, 0, written.end());
+        Segment segment = new Segment(store, files, file, written.end());
         segment.index = index;
         segment.maxTimestamp = written.maxTimestamp();
         segment.sealed = true;
@@ -148,7 +140,6 @@ public final class Segment {
     /**
      * A segment found on disk that takes further appends.
      *
-     * @param checkedFrom position from which recovery has checked its batches
      * @param load result of recovery's walk
      * @param modifiedMs time of the last append by an earlier process
      */
@@ -156,10 +147,9 @@ public final class Segment {
             FileStore store,
             SegmentFiles files,
             StoreFile file,
-            int checkedFrom,
             SegmentLoad load,
             long modifiedMs) {
-        Segment segment = new Segment(store, files, file, checkedFrom, load.end());
+        Segment segment = new Segment(store, files, file, load.end());
         segment.index = load.index();
         segment.maxTimestamp = load.maxTimestamp();
         segment.flushedPosition = load.end().position();
@@ -176,6 +166,7 @@ public final class Segment {
         BatchBoundary start = end;
         int first = batches.position();
         file.write(batches, start.position());
+        verified.writing(start.position(), store.uptimeMs());
         BatchBoundary at = start;
         long largest = maxTimestamp;
         for (int from = first; from < batches.limit(); ) {
@@ -234,6 +225,7 @@ public final class Segment {
         SegmentIndex shorter = index().cutAt(cut.position());
         shorter.deleteFiles();
         store.delete(files.transactionIndex());
+        verified.forget();
         recentAppends = null;
         end = cut;
         boundaries = new Boundaries();
@@ -333,6 +325,7 @@ public final class Segment {
             unloadIndex();
         }
         boundaries.clear();
+        verified.forget();
         recentAppends = null;
         file.releaseDescriptor();
     }
@@ -383,7 +376,7 @@ public final class Segment {
 
     /**
      * Whether bytes must be checked before they are served: this process has neither written nor
-     * checked them, or the sealed file was changed since.
+     * checked them in the last seconds, or the sealed file was changed since.
      */
     public boolean needsCheck(int from, int to) throws IOException {
         if (sealed) {
@@ -393,7 +386,7 @@ public final class Segment {
                 sealedModifiedMs = modified;
             }
         }
-        return !verified.covers(from, to);
+        return !verified.covers(from, to, store.uptimeMs());
     }
 
     /** A file that is dropped or replaced during a read loses its name, not its bytes. */
@@ -406,7 +399,7 @@ public final class Segment {
     }
 
     public void checked(int from, int to) {
-        verified.add(from, to);
+        verified.add(from, to, store.uptimeMs());
     }
 
     /** Damage was found: all bytes must be checked again. */

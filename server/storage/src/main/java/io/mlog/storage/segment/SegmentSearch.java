@@ -195,7 +195,7 @@ public final class SegmentSearch {
     public Verified verify(
             Segment segment, LeaderEpochs epochs, BatchBoundary from, BatchBoundary to)
             throws IOException, CorruptBatchException {
-        ByteBuffer window = buffers.take();
+        ByteBuffer window = buffers.take(to.position() - from.position());
         BatchBoundary good = from;
         try {
             BatchWalk walk = open(segment, from, to, window);

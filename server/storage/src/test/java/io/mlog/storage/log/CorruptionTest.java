@@ -15,7 +15,10 @@ import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CorruptionTest {
     /** Offsets of the records in the closed segment whose bytes are flipped. */
@@ -122,20 +125,103 @@ class CorruptionTest {
     }
 
     @Test
-    void theScrubberGoesRoundAllClosedSegmentsAndStaysBelowItsMostBytes() throws IOException {
+    void theScrubberGoesRoundAllSegmentsAndStaysBelowItsMostBytes() throws IOException {
         try (Disk disk = Disk.small()) {
             disk.appendMany(100);
-            long closed = disk.log.sizeBytes() - disk.sizeOf(active(disk));
+            long all = disk.log.sizeBytes();
 
             for (int round = 0; round < 3; round++) {
                 long scrubbed = 0;
-                while (scrubbed < closed) {
+                while (scrubbed < all) {
                     long some = disk.log.scrub(300);
                     assertThat(some).isBetween(1L, 300L);
                     scrubbed += some;
                 }
-                assertThat(scrubbed).isEqualTo(closed);
+                assertThat(scrubbed).isEqualTo(all);
             }
+            assertThat(disk.log.damages()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noByteThatRottedTenSecondsAgoIsServedAlthoughItWasWrittenAndRead(boolean closed)
+            throws IOException {
+        int size = closedSegmentBytes();
+        for (int position = 0; position < size; position += 3) {
+            try (Disk disk = closed ? closedSegment() : activeSegment()) {
+                disk.nowMs.addAndGet(position * 37L);
+                assertThat(disk.readAll()).hasSize(RECORDS + 1);
+                disk.store.flipBit(disk.segment(0), position, position % 8);
+
+                disk.nowMs.addAndGet(10_000);
+
+                assertDamagedAt(disk, position * RECORDS / size, "byte " + position);
+                assertThat(disk.log.isDamaged()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void appendsAndReadsAtTheEndDoNotExtendTheTrustInOlderBytes() throws IOException {
+        try (Disk disk = activeSegment()) {
+            disk.store.flipBit(disk.segment(0), 80, 0);
+
+            for (int second = 0; second < 10; second++) {
+                disk.appendMany(1);
+                disk.nowMs.addAndGet(1000);
+                long last = disk.log.logEndOffset() - 1;
+                assertThat(disk.readFrom(last)).isEqualTo(Disk.expected(last, last + 1));
+            }
+
+            assertThat(disk.log.isDamaged()).isFalse();
+            assertDamagedAt(disk, 0, "the first batch");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flipped", "shortened", "unreadable"})
+    void theScrubberFindsAFaultOfTheActiveSegment(String fault) throws IOException {
+        try (Disk disk = activeSegment()) {
+            switch (fault) {
+                case "flipped" -> disk.store.flipBit(disk.segment(0), 80, 0);
+                case "unreadable" -> disk.faults().failReads(disk.segment(0)::equals);
+                default -> {
+                    try (StoreFile file = disk.store.open(disk.segment(0), FileStore.Open.WRITE)) {
+                        file.truncate(200);
+                    }
+                }
+            }
+
+            disk.log.scrub(1 << 20);
+
+            assertThat(disk.log.isDamaged()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTruncationDuringACheckIsNoCorruption(boolean scrubbing) throws IOException {
+        try (Disk disk = activeSegment()) {
+            disk.nowMs.addAndGet(10_000);
+            AtomicBoolean truncated = new AtomicBoolean();
+            disk.faults()
+                    .failReads(_ -> {
+                        if (truncated.compareAndSet(false, true)) {
+                            disk.log.truncateTo(0);
+                            disk.append(1, "another");
+                        }
+                        return false;
+                    });
+
+            if (scrubbing) {
+                disk.log.scrub(1 << 20);
+            } else {
+                assertThat(Batches.records(disk.log.read(0, 1 << 20, RECORDS + 1, true)))
+                        .containsExactly("0=another");
+            }
+
+            assertThat(truncated).isTrue();
             assertThat(disk.log.damages()).isEmpty();
         }
     }
@@ -194,7 +280,7 @@ class CorruptionTest {
     }
 
     @Test
-    void aDiskThatCannotBeReadIsAnErrorOfThatReadOnly() throws IOException {
+    void aReadErrorCountsAsCorruptionButDoesNotPreventLaterReads() throws IOException {
         try (Disk disk = closedSegment()) {
             disk.stopCleanlyAndReopen();
             disk.faults().failReads(path -> path.equals(disk.segment(0)));
@@ -203,17 +289,11 @@ class CorruptionTest {
                             MlogException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_ERROR));
 
+            assertThat(disk.log.isDamaged()).isTrue();
             disk.faults().failReads(path -> false);
 
             assertThat(disk.readRange(3, 5)).isEqualTo(Disk.expected(3, 5));
         }
-    }
-
-    private static java.nio.file.Path active(Disk disk) throws IOException {
-        return disk.store.list(Disk.LOG_DIR).stream()
-                .filter(file -> file.toString().endsWith(SegmentFiles.LOG))
-                .reduce((first, second) -> second)
-                .orElseThrow();
     }
 
     private static Disk closedSegment() throws IOException {
@@ -221,6 +301,13 @@ class CorruptionTest {
         disk.appendMany(RECORDS);
         disk.log.roll();
         disk.appendMany(1);
+        disk.log.flush();
+        return disk;
+    }
+
+    private static Disk activeSegment() throws IOException {
+        Disk disk = Disk.with(new LogConfig(1 << 20, 1_000_000, 250, 100_000));
+        disk.appendMany(RECORDS + 1);
         disk.log.flush();
         return disk;
     }
@@ -244,7 +331,9 @@ class CorruptionTest {
                 } catch (MlogException e) {
                     assertThat(e.code()).as(what).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
                     assertThat(e.reason()).contains("00000000000000000000.log at position");
-                    assertThat(offset).as(what).isLessThan(RECORDS);
+                    assertThat(offset)
+                            .as(what)
+                            .isLessThan(disk.log.segmentCount() > 1 ? RECORDS : RECORDS + 1);
                 }
             }
         }
