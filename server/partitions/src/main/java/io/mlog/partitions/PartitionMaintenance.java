@@ -166,8 +166,9 @@ public final class PartitionMaintenance implements FlushTarget {
      */
     private RetentionLimits totalRetention(PartitionSettings settings) {
         long highWatermark = replica.highWatermark().value();
+        // Other replicas follow the leader's log start offset, so that a wrong clock costs no copy.
         return new RetentionLimits(
-                settings.retentionMs(),
+                replica.leads() ? settings.retentionMs() : -1,
                 settings.retentionBytes(),
                 highWatermark,
                 knowsLink() && !replica.link().isCopy() ? highWatermark : 0,

@@ -75,7 +75,7 @@ final class ReplicaState {
     /** Whether the high watermark was ever sent to others since this replica was opened. */
     private boolean everTold;
 
-    /** The local log start offset for which consumers were last woken. */
+    /** The local log start offset for which consumers and followers were last woken. */
     private long announcedStart;
 
     /** Why the replica is not served any more. */
@@ -159,7 +159,7 @@ final class ReplicaState {
             long start = log.logStartOffset();
             if (start != announcedStart) {
                 announcedStart = start;
-                wakeConsumers();
+                wakeFetches(role);
             }
         } finally {
             lock.unlock();
