@@ -23,8 +23,8 @@ record LocalOnlyRecords(long missingFrom, LostRecords lost) {
         long committedEnd = replica.readableEnd();
         long from = Math.max(replica.log().logStartOffset(), remote.start());
         long to = Math.min(replica.log().logEndOffset(), remote.end());
-        long stored = from < to ? tiered.tier().storedEnd(tiered, remote, from, to) : to;
         try {
+            long stored = from < to ? tiered.tier().verifiedEnd(tiered, remote, from, to) : to;
             long divergence = divergence(replica, remote, from, Math.min(stored, committedEnd));
             return new LocalOnlyRecords(
                     stored < to ? stored : -1, new LostRecords(divergence, committedEnd));

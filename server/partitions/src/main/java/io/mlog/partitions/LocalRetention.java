@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@code local.retention.*} to one replica. A segment is dropped only directly after this
- * broker has found its records in the remote store, because the metadata does not prove that they
- * are there. At most one check runs at a time, in the background and without the partition's lock.
+ * broker has read its records back from the remote store, because the metadata does not prove that
+ * they are there. At most one check runs at a time, in the background and without the partition's
+ * lock.
  */
 final class LocalRetention {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
@@ -22,6 +23,12 @@ final class LocalRetention {
 
     /** A check may also fail because an upload has just replaced the manifest. */
     private static final long REPORT_MS = 5000;
+
+    /**
+     * A large backlog is read back in steps, so that the disk gets space early and others get a
+     * turn.
+     */
+    private static final long STEP_BYTES = 256 << 20;
 
     private final ReplicaState replica;
     private final PartitionMaintenance maintenance;
@@ -77,11 +84,12 @@ final class LocalRetention {
 
     private void check() {
         TieredLog tiered = replica.tiered();
-        long wanted = expiredEnd;
+        long wanted = Math.min(expiredEnd, replica.log().endOfFirstSegments(STEP_BYTES));
+        long startBefore = replica.log().logStartOffset();
         try {
             RemoteLog remote = tiered.remote();
             long from = Math.max(replica.log().logStartOffset(), remote.start());
-            long present = tiered.tier().storedEnd(tiered, remote, from, wanted);
+            long present = tiered.tier().verifiedEnd(tiered, remote, from, wanted);
             // After an unclean election, the store may have other records at these offsets.
             long stored =
                     Math.min(present, LocalOnlyRecords.divergence(replica, remote, from, present));
@@ -95,6 +103,9 @@ final class LocalRetention {
             failed(String.valueOf(thrown.getMessage()));
         } finally {
             checking.set(false);
+        }
+        if (wanted < expiredEnd && replica.log().logStartOffset() > startBefore) {
+            checkStore();
         }
     }
 

@@ -74,6 +74,11 @@ final class NoRemoteTier implements RemoteTier {
     }
 
     @Override
+    public long verifiedEnd(TieredLog replica, RemoteLog log, long from, long to) {
+        throw unused();
+    }
+
+    @Override
     public int epochAt(TopicIdPartition partition, RemoteLog log, long offset) {
         throw unused();
     }

@@ -99,6 +99,15 @@ public interface RemoteTier {
      */
     long storedEnd(TieredLog replica, RemoteLog log, long from, long to) throws IOException;
 
+    /**
+     * As {@link #storedEnd}, but also reads the records back, and uploads corrupt objects again.
+     * Only this is evidence for deleting a local copy.
+     *
+     * @throws io.mlog.storage.remote.CorruptObjectException if this replica cannot replace a
+     *     corrupt object
+     */
+    long verifiedEnd(TieredLog replica, RemoteLog log, long from, long to) throws IOException;
+
     /** The leader epoch of the batch that contains {@code offset}. Downloads one chunk; blocks. */
     int epochAt(TopicIdPartition partition, RemoteLog log, long offset) throws IOException;
 

@@ -108,6 +108,16 @@ final class FakeRemoteTier implements RemoteTier {
     }
 
     @Override
+    public long verifiedEnd(TieredLog replica, RemoteLog log, long from, long to)
+            throws IOException {
+        long stored = storedEnd(replica, log, from, to);
+        if (corruptAt >= from && corruptAt < stored) {
+            throw new CorruptObjectException("the object is corrupt");
+        }
+        return stored;
+    }
+
+    @Override
     public int epochAt(TopicIdPartition partition, RemoteLog log, long offset) throws IOException {
         if (offset == corruptAt) {
             throw new CorruptObjectException("the object is corrupt");

@@ -211,6 +211,13 @@ public final class Tiering implements Feature, RemoteTier {
     }
 
     @Override
+    public long verifiedEnd(TieredLog replica, RemoteLog remote, long from, long to)
+            throws IOException {
+        RunningTier tier = running();
+        return tier.restarts.call(() -> tier.stored.verifiedEnd(replica, remote, from, to));
+    }
+
+    @Override
     public int epochAt(TopicIdPartition partition, RemoteLog remote, long offset)
             throws IOException {
         RunningTier tier = running();

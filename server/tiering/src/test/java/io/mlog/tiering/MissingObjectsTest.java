@@ -11,6 +11,7 @@ import io.mlog.services.FindingReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
@@ -87,6 +89,46 @@ class MissingObjectsTest {
         assertThat(log.partition.log().sizeBytes()).isZero();
         assertThat(log.readAll()).isEqualTo(produced.toByteArray());
         assertThat(log.partition.tiered().missing()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"leader, 100", "follower, 100", "leader, 200", "follower, 0"})
+    void aCorruptBodyOrFooterIsUploadedAgainBeforeItsRecordsLeaveTheDisk(String role, int position)
+            throws IOException {
+        TieredPartition log = uploaded(3);
+        if (role.equals("follower")) {
+            follow(log);
+        }
+        Path object = log.objects("01.data").getFirst();
+        ByteBuffer intact =
+                ByteBuffer.allocate(10_000).put(log.files.readFirst(object, 10_000)).flip();
+        log.files.flipBit(object, position, 3);
+
+        log.uploadAndDropLocally();
+        log.uploadAndDropLocally();
+
+        assertThat(log.partition.log().logStartOffset()).isEqualTo(3);
+        assertThat(log.files.readFirst(object, 10_000)).isEqualTo(intact);
+    }
+
+    @Test
+    void theRecordsOfACorruptObjectStayOnTheDiskWhileItCannotBeReplaced() throws IOException {
+        TieredPartition log = uploaded(3);
+        log.files.flipBit(log.objects("01.data").getFirst(), 100, 3);
+        log.uploadsFail = true;
+
+        for (int round = 0; round < 10; round++) {
+            log.uploadAndDropLocally();
+        }
+
+        assertThat(log.partition.log().logStartOffset()).isZero();
+        assertThat(findings(log)).contains("LOCAL_RETENTION_BLOCKED");
+
+        log.uploadsFail = false;
+        log.uploadAndDropLocally();
+
+        assertThat(log.partition.log().sizeBytes()).isZero();
+        assertThat(log.readAll()).isEqualTo(produced.toByteArray());
     }
 
     @Test

@@ -202,7 +202,8 @@ public final class ObjectAudit {
     /** A loss counts only in the present version, so the step is repeated after an upload. */
     private long check(Range range, RemoteLog remote, long from) throws IOException {
         TieredLog replica = range.partition.tiered();
-        StoredRecords.Checked checked = stored.step(replica, remote, from, range.to);
+        StoredRecords.Checked checked =
+                stored.step(replica, remote, from, range.to, StoredRecords.Depth.FOOTERS);
         boolean outdated = !replica.remote().version().equals(remote.version());
         return checked.missing() != null && outdated ? from : checked.end();
     }

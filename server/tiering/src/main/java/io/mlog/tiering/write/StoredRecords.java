@@ -6,7 +6,9 @@ import io.mlog.partitions.TieredLog.Missing;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.log.StableReader;
+import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
+import io.mlog.storage.remote.Footer;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.objects.DataObject;
 import io.mlog.tiering.objects.Keys;
@@ -22,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the store has the objects of a remote log, by reading its manifest, pages and
- * footers. Any replica that has the batches of a missing data object uploads it again under the
- * same key, which needs no change of the metadata. Other losses are noted in the replica's {@link
- * TieredLog}. Any thread; blocks.
+ * footers, and on request the records. Any replica that has the batches of a missing or corrupt
+ * data object uploads it again under the same key, which needs no change of the metadata. Other
+ * losses are noted in the replica's {@link TieredLog}. Any thread; blocks.
  */
 public final class StoredRecords {
     private static final Logger LOG = LoggerFactory.getLogger(StoredRecords.class);
@@ -34,6 +36,12 @@ public final class StoredRecords {
 
     private final RemoteObjects objects;
     private final BooleanSupplier hasIdentity;
+
+    /** How much of a data object is read. */
+    enum Depth {
+        FOOTERS,
+        RECORDS
+    }
 
     /** The offset at which a check continues, and the object before it if that is missing. */
     record Checked(long end, @Nullable Missing missing) {}
@@ -47,9 +55,20 @@ public final class StoredRecords {
     /** See {@link io.mlog.partitions.RemoteTier#storedEnd}. */
     public long storedEnd(TieredLog replica, RemoteLog remote, long from, long to)
             throws IOException {
+        return end(replica, remote, from, to, Depth.FOOTERS);
+    }
+
+    /** See {@link io.mlog.partitions.RemoteTier#verifiedEnd}. */
+    public long verifiedEnd(TieredLog replica, RemoteLog remote, long from, long to)
+            throws IOException {
+        return end(replica, remote, from, to, Depth.RECORDS);
+    }
+
+    private long end(TieredLog replica, RemoteLog remote, long from, long to, Depth depth)
+            throws IOException {
         long offset = Math.max(from, remote.start());
         while (offset < Math.min(to, remote.end())) {
-            Checked checked = step(replica, remote, offset, to);
+            Checked checked = step(replica, remote, offset, to, depth);
             if (checked.missing != null) {
                 return Math.max(offset, checked.missing.from());
             }
@@ -59,9 +78,10 @@ public final class StoredRecords {
     }
 
     /** Checks the next few objects. {@code from} is in the remote log, and below {@code to}. */
-    Checked step(TieredLog replica, RemoteLog remote, long from, long to) throws IOException {
+    Checked step(TieredLog replica, RemoteLog remote, long from, long to, Depth depth)
+            throws IOException {
         objects.confirm();
-        Checked checked = check(replica, remote, from, to);
+        Checked checked = check(replica, remote, from, to, depth);
         // The objects of an earlier version may have been collected, which is no loss.
         if (checked.missing == null || replica.remote().version().equals(remote.version())) {
             note(replica, remote, from, checked);
@@ -96,7 +116,7 @@ public final class StoredRecords {
         replica.missing(known);
     }
 
-    private Checked check(TieredLog replica, RemoteLog remote, long from, long to)
+    private Checked check(TieredLog replica, RemoteLog remote, long from, long to, Depth depth)
             throws IOException {
         Manifest manifest;
         try {
@@ -135,15 +155,44 @@ public final class StoredRecords {
                 return missing(replica, object);
             }
             try {
-                var _ = objects.footer(replica.id(), object);
+                read(replica, object, from, to, depth);
+                continue;
+            } catch (CorruptObjectException corrupt) {
+                if (!uploadAgain(replica, remote, object)) {
+                    throw corrupt;
+                }
+                LOG.warn(
+                        "an object of {} was corrupt, and was uploaded again: {}",
+                        replica.name(),
+                        corrupt.getMessage());
             } catch (IOException failure) {
                 requireMissing(failure);
-                return uploadAgain(replica, remote, object)
-                        ? new Checked(object.end(), null)
-                        : missing(replica, object);
+                if (!uploadAgain(replica, remote, object)) {
+                    return missing(replica, object);
+                }
+                LOG.warn(
+                        "the object {} of {} was missing from the remote store, and was uploaded again; check that no lifecycle rule deletes objects",
+                        Keys.of(replica.id(), object),
+                        replica.name());
             }
+            read(replica, object, from, to, depth);
+            return new Checked(object.end(), null);
         }
         return new Checked(next.getLast().end(), null);
+    }
+
+    /**
+     * Reads the chunks with offsets of the range. Before the first records of an object leave the
+     * disk, it reads all chunks, because the replica cannot upload the object again afterwards.
+     */
+    private void read(TieredLog replica, Extent object, long from, long to, Depth depth)
+            throws IOException {
+        for (Footer.Chunk chunk : objects.footer(replica.id(), object).chunks()) {
+            if (depth == Depth.RECORDS
+                    && (from <= object.base() || (chunk.end() > from && chunk.base() < to))) {
+                objects.download(replica.id(), object, chunk, (_, _) -> {});
+            }
+        }
     }
 
     /** Whether a leader that had lost records has uploaded a gap, where this replica has them. */
@@ -197,10 +246,6 @@ public final class StoredRecords {
         } finally {
             held.forEach(RecordsSlice::release);
         }
-        LOG.warn(
-                "the object {} of {} was missing from the remote store, and was uploaded again; check that no lifecycle rule deletes objects",
-                Keys.of(replica.id(), lost),
-                replica.name());
         return true;
     }
 }

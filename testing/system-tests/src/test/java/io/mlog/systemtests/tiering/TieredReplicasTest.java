@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -261,6 +266,8 @@ class TieredReplicasTest {
                         .filter(node -> !node.equals(partition.leader()))
                         .findFirst()
                         .orElseThrow();
+        // Until then, the follower also downloads records to verify them.
+        awaitEmptyDisk(topic, follower.id());
         double before =
                 BrokerMetrics.of(cluster.broker(follower.id()), "mlog_remote_downloaded_bytes");
         topic.await(
@@ -278,6 +285,40 @@ class TieredReplicasTest {
                                     cluster.broker(follower.id()), "mlog_remote_downloaded_bytes")
                             > before + (1 << 20);
                 });
+    }
+
+    @Test
+    void aCorruptObjectIsReplacedBeforeAnyReplicaDeletesItsRecords() throws Exception {
+        TieredTopic topic =
+                TieredTopic.with(
+                        cluster.admin,
+                        "flipped",
+                        TieredCluster.ALL,
+                        Map.of("remote.storage.enable", "true"));
+        Numbered.write(cluster.addresses(), topic, 600);
+        topic.awaitUploaded();
+        for (Path object : cluster.store.objects(topic, ".data")) {
+            try (FileChannel file = FileChannel.open(object, StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.wrap("corrupt".getBytes(UTF_8)), 100);
+            } catch (NoSuchFileException _) {
+                // The collector has deleted an object that was merged into another.
+            }
+        }
+
+        topic.set(Map.of("local.retention.ms", "1"));
+
+        TieredCluster.ALL.forEach(id -> awaitEmptyDisk(topic, id));
+        Numbered.verify(cluster.addresses(), topic, 0, 600);
+    }
+
+    private static void awaitEmptyDisk(TieredTopic topic, int id) {
+        Path directory = cluster.broker(id).dataDir().resolve(topic.name() + "-0");
+        topic.await(
+                "broker " + id + " has no local records",
+                () ->
+                        Folders.files(directory).stream()
+                                .filter(file -> file.toString().endsWith(".log"))
+                                .allMatch(file -> file.toFile().length() == 0));
     }
 
     @Test
