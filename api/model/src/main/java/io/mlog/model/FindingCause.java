@@ -32,6 +32,7 @@ public enum FindingCause {
     DISK_STALLED,
     OFFLINE_REPLICAS,
     DAMAGED_LOG,
+    LOG_REPAIRED,
     RECORDS_LOST,
     DATA_SET_ASIDE,
 

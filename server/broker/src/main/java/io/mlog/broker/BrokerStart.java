@@ -8,6 +8,7 @@ import io.mlog.broker.disk.LogCompaction;
 import io.mlog.broker.disk.LogMaintenance;
 import io.mlog.broker.disk.LogMetrics;
 import io.mlog.broker.disk.RecoveryProgress;
+import io.mlog.broker.disk.Repairs;
 import io.mlog.broker.findings.FindingMetrics;
 import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.http.Readiness;
@@ -71,6 +72,7 @@ import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
 import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.partitions.flush.JournalFlusher;
+import io.mlog.rpc.RepairService;
 import io.mlog.services.Feature;
 import io.mlog.services.Feature.Phase;
 import io.mlog.services.MemoryBudget;
@@ -281,6 +283,7 @@ final class BrokerStart {
                 config.network(),
                 services,
                 features.add(new Links(broker, services)),
+                features.service(RepairService.class),
                 features.routes(),
                 scans,
                 given.memory(),
@@ -309,6 +312,7 @@ final class BrokerStart {
         var compaction = features.add(new LogCompaction(broker));
         features.add(new LogMaintenance(broker, compaction));
         features.add(new JournalMaintenance(broker));
+        features.add(new Repairs(broker));
         var disk = features.add(new DiskHealth(broker, features.service(Replication.class)));
         features.add(
                 new SelfCheck(

@@ -12,6 +12,7 @@ import io.mlog.metrics.RequestMetrics;
 import io.mlog.rpc.DiagnosticsService;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.LinkService;
+import io.mlog.rpc.RepairService;
 import io.mlog.rpc.RpcLimits;
 import io.mlog.services.HttpRoutes;
 import io.mlog.services.MemoryBudget;
@@ -33,6 +34,7 @@ record RunningBroker(
         NetworkConfig network,
         Services services,
         LinkService links,
+        RepairService repairs,
         List<HttpRoutes> routes,
         Executor workers,
         MemoryBudget memory,
@@ -44,6 +46,7 @@ record RunningBroker(
         return new JsonRpc(
                 services,
                 links,
+                repairs,
                 diagnostics,
                 new RpcLimits(
                         Math.min(defaults.maxFetchBytes(), network.fetchMaxBytes()),

@@ -41,7 +41,7 @@ final class FollowerReplica implements Role {
     /** A {@link RemoteRestart} is in progress. Unlike a pause, no timer ends it. */
     private boolean restarting;
 
-    /** The copy is damaged and is to be replaced: until then nothing is fetched. */
+    /** Nothing is fetched until the corrupt log is replaced, or a repair was attempted. */
     private boolean damaged;
 
     /** Whether this replica is in sync and too few replicas would be without it. */
@@ -123,10 +123,11 @@ final class FollowerReplica implements Role {
      * meanwhile.
      */
     private void beginAnewWhenLeftOut() {
-        if (!damaged || replica.countedOn()) {
+        if (!damaged || replica.countedOn() || !replica.repair().needsRebuild()) {
             return;
         }
         damaged = false;
+        replica.repair().truncationFailed(false);
         LOG.warn(
                 "the local replica of {} is corrupt: rebuilding it from broker {}",
                 replica.name(),
@@ -137,6 +138,15 @@ final class FollowerReplica implements Role {
             carryOut(cut);
             replica.locked(this::fetchable);
         });
+    }
+
+    /** Continues with a log that is repaired, or that a new copy would not improve. */
+    void repairAttempted() {
+        if (damaged && !replica.repair().isDue() && !replica.repair().needsRebuild()) {
+            damaged = false;
+            fetchable();
+        }
+        beginAnewWhenLeftOut();
     }
 
     // ---- asking
@@ -428,6 +438,7 @@ final class FollowerReplica implements Role {
     private void cutFailed(MlogException failure) {
         if (failure.code() == ErrorCode.CORRUPT_MESSAGE) {
             damaged = true;
+            replica.repair().truncationFailed(true);
             beginAnewWhenLeftOut();
         } else {
             failed(failure);

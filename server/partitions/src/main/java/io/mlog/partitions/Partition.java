@@ -101,6 +101,11 @@ public final class Partition implements FetchTarget {
         return writer;
     }
 
+    /** The repair of a corrupt log. */
+    public ReplicaRepair repair() {
+        return replica.repair();
+    }
+
     /** Appends for a cluster link. */
     public LinkedLog linked() {
         return new LinkedLog(replica);
@@ -219,7 +224,7 @@ public final class Partition implements FetchTarget {
 
     /**
      * Runs the periodic work: a leader checks whether its followers keep up, and hands over when
-     * its log is offline or damaged. Any thread.
+     * its log is offline or cannot be repaired. Any thread.
      *
      * @param controllerSilentMs for how long this broker has had no contact with a controller
      */
@@ -236,7 +241,7 @@ public final class Partition implements FetchTarget {
     private void tick(LeaderReplica leader, long controllerSilentMs) {
         if (replica.stopped() == null) {
             leader.tick(controllerSilentMs);
-            if (replica.log().isDamaged()) {
+            if (replica.repair().shouldResign()) {
                 leader.resign();
             }
         } else if (replica.log().offlineReason().isPresent()) {

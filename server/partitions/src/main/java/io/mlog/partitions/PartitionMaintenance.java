@@ -8,10 +8,8 @@ import io.mlog.partitions.flush.JournaledFlush;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;
-import io.mlog.storage.file.Damage;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.log.RetentionLimits;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -295,11 +293,11 @@ public final class PartitionMaintenance implements FlushTarget {
 
     /** The problem of a log that is served all the same; empty when there is none. */
     String problem() {
-        String notCompacted = notCompacted();
-        List<Damage> damages = replica.log().damages();
-        return damages.isEmpty() || !notCompacted.isEmpty()
-                ? notCompacted
-                : "corrupt, so followers cannot replicate past this point: " + damages.getFirst();
+        String corrupt = replica.repair().problem();
+        if (corrupt.isEmpty()) {
+            return notCompacted();
+        }
+        return notCompacted().isEmpty() ? corrupt : "compaction has stopped: " + corrupt;
     }
 
     /** Why the log is not compacted although it should be; empty when it can be. */

@@ -58,6 +58,12 @@ final class ReplicaReader implements FetchSource {
         }
         if (fetched.error() != ErrorCode.NONE) {
             replica.countRefusal(fetched.error(), String.valueOf(fetched.message()));
+            if (fetched.error() == ErrorCode.STORAGE_ERROR
+                    && replica.log().isDamaged()
+                    && replica.stopped() == null) {
+                // The fetch waits for the repair, as it does after a failed download.
+                wait.missed(new RemoteTier.Read.Failed(String.valueOf(fetched.message())));
+            }
         }
         return fetched;
     }
@@ -448,7 +454,7 @@ final class ReplicaReader implements FetchSource {
         try {
             return found(replica.log().read(offset, maxBytes, limit, atLeastOneBatch));
         } catch (MlogException refusal) {
-            return failed(refusal.code(), refusal.reason());
+            return failed(replica.repair().consumerError(refusal.code()), refusal.reason());
         }
     }
 
@@ -466,7 +472,7 @@ final class ReplicaReader implements FetchSource {
                                     replica.firstTransactional());
             return found(read.records(), read.aborted());
         } catch (MlogException refusal) {
-            return failed(refusal.code(), refusal.reason());
+            return failed(replica.repair().consumerError(refusal.code()), refusal.reason());
         }
     }
 

@@ -50,6 +50,7 @@ final class ReplicaState {
     private final AtomicLong lostRecords = new AtomicLong();
     private final Traffic traffic = new Traffic();
     private final TieredLog tiered = new TieredLog(this);
+    private final ReplicaRepair repair = new ReplicaRepair(this);
     private final FetchWaiters consumers = new FetchWaiters(actions);
     private final PartitionWatchers watchers = new PartitionWatchers();
     private final HighWatermark highWatermark;
@@ -132,6 +133,10 @@ final class ReplicaState {
 
     TieredLog tiered() {
         return tiered;
+    }
+
+    ReplicaRepair repair() {
+        return repair;
     }
 
     ProducerStates producers() {

@@ -11,6 +11,7 @@ import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
@@ -35,6 +36,7 @@ import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.compaction.CompactionReport;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.log.LogRepair.Loss;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
@@ -282,8 +284,34 @@ final class Node implements AutoCloseable {
         return !wanted.isEmpty();
     }
 
-    /** Flips a bit in the first batch on disk, and lets the scrubber find it. */
+    /** Corrupts the first batch, in a cluster whose other brokers are too old to serve a repair. */
     void damage() {
+        corruptFirstBatch();
+        ReplicaRepair.Reader old =
+                _ -> {
+                    throw new MlogException(ErrorCode.UNKNOWN_TYPE, "ReadReplica");
+                };
+        var _ =
+                partition
+                        .repair()
+                        .attempt(List.of(new ReplicaRepair.Peer("old", true, old)), Loss.REPORT);
+    }
+
+    /** Attempts a repair from these replicas. */
+    void repairFrom(Node... others) {
+        List<ReplicaRepair.Peer> peers = new ArrayList<>();
+        for (Node other : others) {
+            peers.add(
+                    new ReplicaRepair.Peer(
+                            "n" + other.id,
+                            true,
+                            read -> other.partition.repair().read(read, Room.UNSHARED)));
+        }
+        var _ = partition.repair().attempt(peers, Loss.REPORT);
+    }
+
+    /** Flips a bit in the first batch on disk, and lets the scrubber find it. */
+    void corruptFirstBatch() {
         partition.log().roll();
         try {
             Path folder = Path.of("/data", ORDERS.toString());

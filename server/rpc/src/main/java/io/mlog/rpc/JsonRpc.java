@@ -5,13 +5,16 @@ import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.Samples;
 import io.mlog.model.QuotaKey;
+import io.mlog.protocol.AcceptCorruption;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DescribeDiagnostics;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.ReadReplica;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.ScrubReplicas;
 import io.mlog.services.Login;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
@@ -38,6 +41,7 @@ public final class JsonRpc implements JsonService, MetricSource {
     public JsonRpc(
             Services services,
             LinkService links,
+            RepairService repairs,
             DiagnosticsService diagnostics,
             RpcLimits limits,
             InstantSource clock,
@@ -71,6 +75,26 @@ public final class JsonRpc implements JsonService, MetricSource {
                 DescribeDiagnostics.Request.class,
                 (request, call) ->
                         call.continueWhenDone(diagnostics.describe(request), call::answerIfRoom));
+        handlers.on(
+                ReadReplica.Request.class,
+                (request, call) ->
+                        call.continueWhenDone(repairs.read(request), call::answerIfRoom));
+        handlers.on(
+                ScrubReplicas.Request.class,
+                (request, call) -> call.answer(repairs.scrub(request.start())));
+        handlers.on(
+                AcceptCorruption.Request.class,
+                (request, call) ->
+                        call.answerWhenDone(
+                                call.caller()
+                                        .audited(
+                                                "accept the loss in",
+                                                "partition %s-%d"
+                                                        .formatted(
+                                                                request.topic(),
+                                                                request.partition()),
+                                                repairs.acceptLoss(request)),
+                                response -> response));
         handlers.on(Authenticate.Request.class, JsonRpc::authenticate);
     }
 

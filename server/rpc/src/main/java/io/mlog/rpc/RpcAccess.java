@@ -2,6 +2,7 @@ package io.mlog.rpc;
 
 import static io.mlog.model.Operation.ALTER;
 import static io.mlog.model.Operation.ALTER_CONFIGS;
+import static io.mlog.model.Operation.CLUSTER_ACTION;
 import static io.mlog.model.Operation.CREATE;
 import static io.mlog.model.Operation.DELETE;
 import static io.mlog.model.Operation.DESCRIBE;
@@ -17,6 +18,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.AbortInPartition;
 import io.mlog.protocol.AbortTransaction;
+import io.mlog.protocol.AcceptCorruption;
 import io.mlog.protocol.AcceptLoss;
 import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
@@ -85,12 +87,14 @@ import io.mlog.protocol.ListTransactions;
 import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.ReadReplica;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.ScrubReplicas;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.SetOffsets;
 import io.mlog.protocol.ShareAcknowledge;
@@ -220,6 +224,7 @@ final class RpcAccess {
             case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
             // The log names every topic, group and user, and contains the audit lines.
             case DescribeDiagnostics.Request _ -> caller.requireCluster(ALTER);
+            case ReadReplica.Request _ -> caller.requireCluster(CLUSTER_ACTION);
             case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
             case DescribeQuorum.Request _,
@@ -253,6 +258,8 @@ final class RpcAccess {
                     UnfenceTopics.Request _,
                     ReverseLink.Request _,
                     SyncUploads.Request _,
+                    AcceptCorruption.Request _,
+                    ScrubReplicas.Request _,
                     StartBalance.Request _,
                     ReleaseClaim.Request _,
                     RestoreCluster.Request _,

@@ -16,6 +16,7 @@ class EveryRequestTest {
                 new JsonRpc(
                         Unused.services(),
                         Unused.service(LinkService.class),
+                        Unused.service(RepairService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),

@@ -66,6 +66,7 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
                 new JsonRpc(
                         broker.services(),
                         Unused.service(LinkService.class),
+                        Unused.service(RepairService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)),

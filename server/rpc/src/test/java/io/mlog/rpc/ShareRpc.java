@@ -69,6 +69,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
         new JsonRpc(
                         services,
                         Unused.service(LinkService.class),
+                        Unused.service(RepairService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),

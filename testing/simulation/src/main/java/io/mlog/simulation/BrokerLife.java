@@ -18,6 +18,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.features.FencingRecordService;
@@ -35,14 +36,19 @@ import io.mlog.partitions.LocalRecords;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.ReplicaRepair;
 import io.mlog.partitions.ReplicaSessions;
+import io.mlog.records.Room;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.storage.DataDirectory;
+import io.mlog.storage.log.LogRepair.Loss;
 import io.mlog.tiering.Tiering;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -295,7 +301,38 @@ final class BrokerLife {
                 });
         lifetime.every(OPEN_AGAIN_MS, reconciler::openAgain);
         lifetime.every(CHECKPOINT_MS, this::checkpoint);
+        lifetime.every(TICK_MS, this::repair);
         tier.ifPresent(BrokerTier::beginRetention);
+    }
+
+    /** An attempt reads from the other replicas within one event. */
+    private void repair() {
+        for (Partition each : directory.hadUnsoundLog() ? hosted.all() : List.<Partition>of()) {
+            PartitionImage partition = seat.image().partition(each.name()).orElse(null);
+            if (partition != null && each.log().isDamaged()) {
+                List<ReplicaRepair.Peer> peers =
+                        partition.replicas().stream()
+                                .filter(id -> id != machine.id())
+                                .map(id ->
+                                        new ReplicaRepair.Peer(
+                                                machines.broker(id).nodeId(),
+                                                partition.isr().contains(id),
+                                                read -> readFrom(id, each, read)))
+                                .toList();
+                var _ = each.repair().attempt(peers, Loss.REPORT);
+            }
+        }
+    }
+
+    private ByteBuffer readFrom(int id, Partition own, ReplicaRepair.Read read) throws IOException {
+        BrokerLife other = machines.broker(id).life();
+        Partition replica = other == null ? null : other.hosted.find(own.name());
+        if (replica == null
+                || !replica.topicId().equals(own.topicId())
+                || !machines.network().passesBothWays(machine.id(), id)) {
+            throw new IOException("broker " + id + " does not respond");
+        }
+        return replica.repair().read(read, Room.UNSHARED);
     }
 
     private void checkpoint() {

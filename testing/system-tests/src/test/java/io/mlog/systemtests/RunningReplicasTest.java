@@ -56,7 +56,7 @@ final class RunningReplicasTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLeaderFindsAFaultWithoutAReaderAndCopiesItsReplicaAgain(Fault fault) throws Exception {
+    void aLeaderFindsAFaultWithoutAReaderAndRepairsIt(Fault fault) throws Exception {
         String topic = fill(fault.name());
         int leader = cluster.leader(1, topic);
         byte[] intact = Files.readAllBytes(segment(leader, topic));

@@ -42,7 +42,7 @@ public final class DamagedLeader {
                 "%s is the only in-sync replica, and its log, which ends at offset %s, is corrupt: %s."
                         .formatted(leader, end, log.get().problem().orElseThrow()),
                 "Records on the followers: %s.".formatted(Phrases.list(others)),
-                "An unclean election (mlog topic elect --unclean) would replace %s with the follower that has the longest log, and lose any records stored only on %s."
+                "The broker repairs its log if a copy exists, and mlog topic accept-loss gives up only the corrupt batches. An unclean election (mlog topic elect --unclean) would replace %s with the follower that has the longest log, and lose any records stored only on %s."
                         .formatted(leader, leader));
     }
 }

@@ -67,7 +67,7 @@ public final class LogReports {
     /** The same for replicas with whose logs something is wrong, which no image tells. */
     public void lookAtUnsound(MetadataImage image, HostedPartitions hosted) {
         for (Partition each : hosted.all()) {
-            if (each.log().offlineReason().isPresent() || each.log().isDamaged()) {
+            if (each.log().offlineReason().isPresent() || each.repair().wasCorrupt()) {
                 image.topic(each.topicId())
                         .ifPresent(topic ->
                                 look(
@@ -93,9 +93,10 @@ public final class LogReports {
         if (partition.hasLeader()) {
             boolean givenUp =
                     usable == null
-                            || (usable.log().isDamaged()
-                                    && (partition.eligible().contains(self.brokerId())
-                                            || isCovered(partition, usable)));
+                            || (usable.repair().needsRebuild()
+                                    && partition.eligible().contains(self.brokerId()))
+                            || ((usable.repair().needsRebuild() || usable.repair().blocksCommits())
+                                    && isCovered(partition, usable));
             return givenUp && partition.canDoWithout(self.brokerId())
                     ? Optional.of(unusable)
                     : Optional.empty();

@@ -211,6 +211,8 @@ final class Needs {
                             "ALTER CLUSTER"),
                     row("AlterLink CreateLink DeleteLink RecopyLink", "ALTER CLUSTER"),
                     row("SwitchLink", "ALTER CLUSTER"),
+                    row("AcceptCorruption ScrubReplicas", "ALTER CLUSTER"),
+                    row("ReadReplica", "CLUSTER_ACTION CLUSTER"),
                     row("FenceTopics", "ALTER CLUSTER"),
                     row("UnfenceTopics", "ALTER CLUSTER"),
                     row("ReverseLink", "ALTER CLUSTER"),

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 /**
  * A copy of a log's last records, made before they are truncated, in the directory of its segments:
  * {@code OFFSET-cut-N.log}, where OFFSET is the first copied offset in 20 digits; batches as in a
- * segment. Brokers never read it; it is deleted with the partition. One use, one thread; blocks.
+ * segment. Only a repair reads it; it is deleted with the partition. One use, one thread; blocks.
  */
 final class KeptCopy {
     private static final int READ_BYTES = 1 << 20;
@@ -64,11 +64,12 @@ final class KeptCopy {
         }
     }
 
-    private interface Content {
+    interface Content {
         void writeTo(StoreFile file) throws IOException;
     }
 
-    private Path write(long from, Content content) throws IOException {
+    /** Writes any content durably to a new file. */
+    Path write(long from, Content content) throws IOException {
         Path path = context.files(from).unusedCutFile(context.store());
         try (StoreFile file = context.store().open(path, FileStore.Open.CREATE)) {
             content.writeTo(file);

@@ -38,6 +38,13 @@ final class LogCompactor implements CompactedLog {
     private volatile long plannedEnd;
     private volatile @Nullable Damage uncleanable;
     private final AtomicLong swaps = new AtomicLong();
+
+    /** No compaction is planned during a repair. Guarded by this. */
+    private boolean paused;
+
+    /** Whether a repair has begun since the running compaction was planned. */
+    private volatile boolean outdated;
+
     private int cuts; // Guarded by this.
 
     LogCompactor(LogState log, LogFlush flush, JournalLink journal, CleanerOffset cleaned) {
@@ -113,11 +120,49 @@ final class LogCompactor implements CompactedLog {
 
     @Override
     public boolean replace(List<Segment> old, Segment written) throws IOException {
-        boolean swapped = swap.swap(old, written);
-        if (swapped) {
-            swaps.incrementAndGet();
+        log.segments().closed().lock();
+        try {
+            boolean swapped = !outdated && swap.swap(old, written, false);
+            if (swapped) {
+                swaps.incrementAndGet();
+            }
+            return swapped;
+        } finally {
+            log.segments().closed().unlock();
         }
-        return swapped;
+    }
+
+    /** A repair relies on what compaction has removed, so none may replace a segment meanwhile. */
+    void pause(boolean yes) {
+        log.segments().closed().lock();
+        try {
+            synchronized (this) {
+                paused = yes;
+                outdated |= yes;
+            }
+        } finally {
+            log.segments().closed().unlock();
+        }
+    }
+
+    /**
+     * Swaps in a repaired segment. Its keys count as dirty again, because a tombstone must not be
+     * removed before a record that the repair has brought back.
+     */
+    boolean replaceRepaired(List<Segment> old, Segment written, boolean keepOld)
+            throws IOException {
+        synchronized (this) {
+            cuts++;
+            plannedEnd = reach();
+            cleaned = cleaned.endingAt(written.baseOffset());
+            uncleanable = null;
+        }
+        return swap.swap(old, written, keepOld);
+    }
+
+    private synchronized boolean beginRun() {
+        outdated = paused;
+        return !paused;
     }
 
     long swaps() {
@@ -203,7 +248,7 @@ final class LogCompactor implements CompactedLog {
             ProducerState producers,
             int segmentBytes) {
         List<Segment> cleanable = cleanable(config, nowMs, lastStableOffset);
-        if (cleanable.isEmpty() || uncleanable().isPresent()) {
+        if (cleanable.isEmpty() || uncleanable().isPresent() || !beginRun()) {
             return Optional.empty();
         }
         long end = cleanable.getLast().end().offset();

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class LogHealth {
     private final Deque<Damage> damages = new ArrayDeque<>(0);
     private volatile @Nullable MlogException refusal;
     private volatile boolean damaged;
+    private volatile long reports;
 
     /**
      * Healthy at first.
@@ -89,6 +91,7 @@ final class LogHealth {
                     damages.removeFirst();
                 }
                 damages.addLast(damage);
+                reports = reports() + 1;
             }
             damaged = true;
         }
@@ -110,6 +113,19 @@ final class LogHealth {
             damages.clear();
         }
         damaged = false;
+    }
+
+    /** Removes the notes of corruption that was repaired or has left the log. */
+    void forget(Predicate<Damage> repaired) {
+        synchronized (damages) {
+            damages.removeIf(repaired);
+            damaged = !damages.isEmpty();
+        }
+    }
+
+    /** Rises whenever corruption is found that is not noted yet. */
+    long reports() {
+        return reports;
     }
 
     /** Whether the log contains damage that was found and not removed since. */

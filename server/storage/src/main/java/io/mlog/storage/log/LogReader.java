@@ -131,7 +131,8 @@ final class LogReader {
         if (!segment.needsCheck(from.position(), to.position())) {
             return to;
         }
-        SegmentSearch.Verified verified = log.search().verify(segment, log.epochs(), from, to);
+        SegmentSearch.Verified verified =
+                log.search().verify(segment, log.epochs(), from, to, _ -> {});
         segment.checked(from.position(), verified.end().position());
         Damage damage = verified.damage();
         if (damage != null && log.isUnchanged(segment, cuts)) {
@@ -147,7 +148,7 @@ final class LogReader {
         for (int i = 0; i < list.length && list[i].baseOffset() < limitOffset; i++) {
             Segment segment = list[i];
             boolean below = segment.end().offset() <= from;
-            if (below || segment.maxTimestamp() < timestampMs || !segment.retain()) {
+            if (below || confirmedMaxTimestamp(segment) < timestampMs || !segment.retain()) {
                 continue;
             }
             FoundBatch found =
@@ -182,10 +183,22 @@ final class LogReader {
                 : offsetForTimestamp(largest, from, limitOffset);
     }
 
+    private long confirmedMaxTimestamp(Segment segment) {
+        if (segment.isTimestampUnconfirmed() && segment.retain()) {
+            held(
+                    segment,
+                    () -> {
+                        segment.confirmMaxTimestamp(log.search());
+                        return segment;
+                    });
+        }
+        return segment.maxTimestamp();
+    }
+
     private long maxTimestamp(Segment segment, long fromOffset, long limitOffset) {
         boolean fromStart = segment.baseOffset() >= fromOffset;
         if (fromStart && segment.end().offset() <= limitOffset) {
-            return segment.maxTimestamp();
+            return confirmedMaxTimestamp(segment);
         }
         if (!segment.retain()) {
             return Long.MIN_VALUE;

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,7 @@ public final class PartitionLog {
     private final LogTruncator truncator;
     private final Retention retention;
     private final ProducerBase producerBase;
+    private @Nullable LogRepair repair; // guarded by this
     private volatile long durableLogStartOffset;
 
     public PartitionLog(
@@ -88,7 +90,7 @@ public final class PartitionLog {
         this.journal = new JournalLink(log, flush, shared);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
-        this.scrubber = new LogScrubber(log, reader);
+        this.scrubber = new LogScrubber(log, reader, this::persistIndexes);
         this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
         this.kept = new KeptSegments(log, journal);
@@ -200,6 +202,18 @@ public final class PartitionLog {
         if (lastEpoch >= 0 && offset > 0) {
             log.epochs(LeaderEpochs.EMPTY.with(lastEpoch, offset - 1));
             flush.flush();
+        }
+    }
+
+    /** Whether the producer state omits batches that were corrupt when it was built. */
+    public boolean isProducerStateIncomplete() {
+        return snapshots.isIncomplete();
+    }
+
+    /** Rebuilds a producer state that omits corrupt batches, after their repair. Blocks. */
+    public void completeProducerState() {
+        if (snapshots.isIncomplete()) {
+            cut("rebuilding the producer state", () -> {});
         }
     }
 
@@ -516,6 +530,11 @@ public final class PartitionLog {
         return log.health().isDamaged();
     }
 
+    /** Rises whenever corruption is found that is not in {@link #damages}. */
+    public long damageReports() {
+        return log.health().reports();
+    }
+
     /** The last 100 damages found by this process. */
     public List<Damage> damages() {
         return log.health().damages();
@@ -599,6 +618,19 @@ public final class PartitionLog {
      */
     public long scrub(int maxBytes) {
         return scrubber.scrub(maxBytes);
+    }
+
+    /** Checks all segments now, and reports the bytes of each step to {@code progress}. */
+    public void scrubAll(int stepBytes, LongConsumer progress) {
+        new LogScrubber(log, reader, this::persistIndexes).scrubAll(stepBytes, progress);
+    }
+
+    /** The repair of this log, and its reads for the repair of other replicas. */
+    public synchronized LogRepair repair() {
+        if (repair == null) {
+            repair = new LogRepair(log, reader, flush, compactor);
+        }
+        return repair;
     }
 
     // ---- data directory

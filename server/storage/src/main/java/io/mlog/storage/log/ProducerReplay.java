@@ -44,8 +44,13 @@ public final class ProducerReplay {
         }
         long from = Math.max(restored.orElse(0), logStartOffset);
         int first = Math.max(0, LogSegments.floor(segments, from));
+        snapshots.incomplete(false);
         for (int i = first; i < segments.length; i++) {
             replay(segments[i], Math.max(from, segments[i].baseOffset()), state);
+            if (i + 1 < segments.length
+                    && segments[i].end().offset() < segments[i + 1].baseOffset()) {
+                snapshots.incomplete(true);
+            }
         }
     }
 
@@ -66,7 +71,11 @@ public final class ProducerReplay {
             while (walk.next()) {
                 state.replay(walk.headerOrMarker(), 0);
             }
+            if (walk.nextOffset() < end.offset()) {
+                snapshots.incomplete(true);
+            }
         } catch (CorruptBatchException e) {
+            snapshots.incomplete(true);
             LOGGER.warn("the producer state omits the batches after corrupt data: {}", e.damage());
         } finally {
             buffers.giveBack(window);

@@ -55,6 +55,8 @@ public final class ProducerSnapshots {
     /** False for a base that was found at the start: it may be any snapshot of the last process. */
     private volatile boolean baseIsConfirmed;
 
+    private volatile boolean incomplete;
+
     /**
      * @param files that the directory has
      */
@@ -67,7 +69,18 @@ public final class ProducerSnapshots {
     }
 
     void take(long offset, Supplier<byte[]> bytes) {
-        taken.set(new Taken(offset, bytes));
+        if (!incomplete) {
+            taken.set(new Taken(offset, bytes));
+        }
+    }
+
+    /** No snapshot is taken of a state that omits corrupt batches, because they may be repaired. */
+    void incomplete(boolean yes) {
+        incomplete = yes;
+    }
+
+    boolean isIncomplete() {
+        return incomplete;
     }
 
     /**

@@ -48,11 +48,12 @@ final class SegmentSwap {
      * Swaps in a segment written to {@link SegmentFiles#CLEANED} files.
      *
      * @param written forced and sealed; its file is closed here
+     * @param keepOld whether the old files stay as {@code OFFSET-cut-N.log}
      * @return false when the old segments do not belong to the log any more: nothing was done
      * @throws IOException when it failed before anything was done
      * @throws MlogException STORAGE_ERROR: it failed half-way, and the log is offline
      */
-    boolean swap(List<Segment> old, Segment written) throws IOException {
+    boolean swap(List<Segment> old, Segment written, boolean keepOld) throws IOException {
         log.segments().closed().lock();
         try {
             if (log.health().offlineReason().isPresent() || !log.segments().holdsClosed(old)) {
@@ -70,7 +71,7 @@ final class SegmentSwap {
             SegmentFiles swap = written.files().at(SegmentFiles.SWAP);
             log.store().rename(written.path(), swap.log());
             try {
-                persistIndex(DescriptorWait.call(() -> replace(old, written, swap)));
+                persistIndex(DescriptorWait.call(() -> replace(old, written, swap, keepOld)));
             } catch (IOException e) {
                 throw log.health().fail("replacing compacted segments failed partway", e);
             }
@@ -81,11 +82,14 @@ final class SegmentSwap {
         }
     }
 
-    private Segment replace(List<Segment> old, Segment written, SegmentFiles swap)
+    private Segment replace(List<Segment> old, Segment written, SegmentFiles swap, boolean keepOld)
             throws IOException {
         log.store().syncDirectory(log.directory());
         List<Path> renamed = new ArrayList<>();
         for (Segment each : old) {
+            if (keepOld) {
+                each.files().moveOutOfLog(log.store(), each.files().unusedCutFile(log.store()));
+            }
             renamed.add(each.files().renameAway(log.store()));
         }
         log.store().syncDirectory(log.directory());

@@ -124,12 +124,16 @@ public final class LogRecovery {
         List<SegmentFiles> found = dropBelowStart(listing.read());
         boolean epochsKnown = listing.has(LeaderEpochs.FILE) && readEpochs();
         long start = point == null ? 0 : point.logStartOffset();
-        if (!found.isEmpty()) {
+        // After a crash, retention may have deleted segments since the last checkpoint.
+        if (!found.isEmpty() && (point == null || !stoppedCleanly)) {
             start = Math.max(start, found.get(0).baseOffset());
         }
         open(found);
         if (notes.endOffset() < start) {
             restartAt(start);
+        }
+        if (start < notes.segments.getFirst().baseOffset()) {
+            opener.replaceMissingStart(start);
         }
         if (!epochsKnown || lacksFirstEpochs(start)) {
             readEpochsFromBatches();

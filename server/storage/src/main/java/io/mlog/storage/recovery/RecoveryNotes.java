@@ -74,6 +74,11 @@ final class RecoveryNotes {
 
     RecoveryReport report() {
         return new RecoveryReport(
-                clean, scannedBytes, cutBytes, cutReason, cutEmptiedSegment, List.copyOf(damages));
+                clean,
+                scannedBytes,
+                cutBytes,
+                cutReason,
+                cutEmptiedSegment,
+                damages.stream().distinct().toList());
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.storage.recovery;
 
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.LogConfig;
@@ -92,6 +93,20 @@ public final class SegmentOpener {
         notes.segments.add(
                 Segment.sealed(
                         context.store(), files, file, end, load.maxTimestamp(), load.index()));
+    }
+
+    /**
+     * Creates an empty file for the lost first segment. Otherwise the log would start later, and
+     * the followers of this replica would delete their copies.
+     */
+    void replaceMissingStart(long offset) throws IOException {
+        long nextBase = notes.segments.getFirst().baseOffset();
+        SegmentFiles files = context.files(offset);
+        try (StoreFile file = context.store().open(files.log(), FileStore.Open.CREATE)) {
+            file.force();
+        }
+        context.store().syncDirectory(context.directory());
+        notes.segments.add(0, openTrusted(files, nextBase));
     }
 
     /** Begins a new segment, durably. */

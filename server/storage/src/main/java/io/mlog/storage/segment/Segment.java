@@ -2,6 +2,7 @@ package io.mlog.storage.segment;
 
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
@@ -64,7 +65,7 @@ public final class Segment {
     private int bytesSinceEntry;
 
     /** Whether {@code maxTimestamp} is from the time index, which has no checksum. */
-    private boolean timestampUnconfirmed;
+    private volatile boolean timestampUnconfirmed;
 
     /** Set by every reader without synchronization; a lost update only costs a reload. */
     private boolean recentlyRead;
@@ -211,7 +212,7 @@ public final class Segment {
     /** Seals the segment: no append follows. */
     public void seal() throws IOException {
         index().seal(end, maxTimestamp);
-        sealedModifiedMs = store.lastModifiedMs(files.log());
+        sealedModifiedMs = modifiedMs();
         sealed = true;
     }
 
@@ -302,7 +303,14 @@ public final class Segment {
     private synchronized SegmentIndex loadIndex() throws IOException {
         SegmentIndex present = index;
         if (present == null) {
-            present = SegmentIndex.load(store, files, true);
+            try {
+                present = SegmentIndex.load(store, files, true);
+            } catch (NoDescriptorException later) {
+                throw later;
+            } catch (IOException e) {
+                LOGGER.warn(
+                        "cannot read the index of {}, so it is rebuilt: {}", path(), e.toString());
+            }
             if (present == null) {
                 present = SegmentLoad.headersOnly(store, files, file, end).index();
             }
@@ -351,8 +359,18 @@ public final class Segment {
     /** Rebuilds the index of a sealed segment from the log, since an entry was wrong. */
     synchronized void rebuildIndex() throws IOException {
         if (sealed) {
-            index = SegmentLoad.headersOnly(store, files, file, end).index();
+            SegmentLoad load = SegmentLoad.headersOnly(store, files, file, end);
+            index = load.index();
+            if (load.damage() == null) {
+                maxTimestamp = load.maxTimestamp();
+            }
         }
+    }
+
+    /** Whether the index of this sealed segment is written, so that its files must be right. */
+    boolean hasCompleteIndexFiles() {
+        SegmentIndex present = index;
+        return sealed && !retired && (present == null || present.isComplete());
     }
 
     /**
@@ -495,7 +513,7 @@ public final class Segment {
 
     /**
      * Compares the largest timestamp of a segment that was found sealed with its last batches, and
-     * raises it if it is too low. Only the first call reads the disk. Called by the log's writer.
+     * rebuilds the index if they differ. Only the first call reads the disk.
      */
     public void confirmMaxTimestamp(SegmentSearch search) throws IOException {
         if (!timestampUnconfirmed) {
@@ -504,9 +522,10 @@ public final class Segment {
         long largest;
         try {
             largest = search.maxTimestamp(this, end);
-            if (largest > maxTimestamp) {
+            if (largest != maxTimestamp) {
                 LOGGER.warn("the index of {} has a wrong timestamp and is being rebuilt", path());
                 rebuildIndex();
+                largest = Math.min(largest, maxTimestamp);
             }
         } catch (CorruptBatchException e) {
             largest = lastAppendMs(); // The batches after the corruption can be that new.
@@ -515,6 +534,10 @@ public final class Segment {
             maxTimestamp = largest;
         }
         timestampUnconfirmed = false;
+    }
+
+    public boolean isTimestampUnconfirmed() {
+        return timestampUnconfirmed;
     }
 
     /** Time of the last append on this disk. */

@@ -2,6 +2,8 @@ package io.mlog.storage.segment;
 
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +79,11 @@ public record SegmentFiles(Path directory, long baseOffset, String stage, Path l
 
     /** Renames the log file to {@code target}, and deletes the indexes. */
     public void moveOutOfLog(FileStore store, Path target) throws IOException {
-        store.rename(log, target);
+        try {
+            store.rename(log, target);
+        } catch (NoSuchFileException _) {
+            // The file was deleted from outside, or was moved already.
+        }
         store.delete(index());
         store.delete(timeIndex());
         store.delete(transactionIndex());
@@ -96,6 +102,11 @@ public record SegmentFiles(Path directory, long baseOffset, String stage, Path l
     /** Whether the file has a name from {@link #unusedCutFile}. */
     public static boolean isCutFile(Path file) {
         return String.valueOf(file.getFileName()).matches("\\d{20}-cut-\\d+\\.log");
+    }
+
+    /** The offset in the name of a file for which {@link #isCutFile} is true. */
+    public static long cutOffset(Path file) {
+        return new BigInteger(String.valueOf(file.getFileName()).substring(0, DIGITS)).longValue();
     }
 
     /** The segments of a stage in a directory, in offset order. */

@@ -169,7 +169,15 @@ public final class SegmentIndex {
 
     /** The last known boundary before which every timestamp is below {@code timestamp}. */
     BatchBoundary floorByTimestamp(long timestamp, BatchBoundary first) {
-        return timestamp == Long.MIN_VALUE ? first : floor(Key.TIMESTAMP, timestamp - 1, first);
+        // Timestamps have no checksum, so the next entry must confirm the one that is used.
+        int next = timestamp == Long.MIN_VALUE ? -1 : search(Key.TIMESTAMP, timestamp - 1);
+        IndexEntries all = entries;
+        return next > 0
+                        && all.timedOffset(next) == all.relativeOffset(next)
+                        && all.timedOffset(next - 1) == all.relativeOffset(next - 1)
+                        && all.timestampBefore(next - 1) <= all.timestampBefore(next)
+                ? boundary(all, next - 1)
+                : first;
     }
 
     /** Largest timestamp before that boundary; {@link Long#MIN_VALUE} when there is none. */

@@ -193,7 +193,11 @@ public final class SegmentSearch {
      * @throws CorruptBatchException when the first batch is damaged
      */
     public Verified verify(
-            Segment segment, LeaderEpochs epochs, BatchBoundary from, BatchBoundary to)
+            Segment segment,
+            LeaderEpochs epochs,
+            BatchBoundary from,
+            BatchBoundary to,
+            SegmentLoad.Listener listener)
             throws IOException, CorruptBatchException {
         ByteBuffer window = buffers.take(to.position() - from.position());
         BatchBoundary good = from;
@@ -202,6 +206,7 @@ public final class SegmentSearch {
             while (walk.next()) {
                 walk.checkCrc();
                 checkEpoch(segment, epochs, walk);
+                listener.checked(walk);
                 good = walk.after();
             }
             return new Verified(good, null);

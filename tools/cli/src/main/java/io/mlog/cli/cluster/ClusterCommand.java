@@ -47,6 +47,7 @@ public final class ClusterCommand implements Callable<Integer> {
                 CommandTree.of(LeaveCommand.class),
                 CommandTree.of(RecoverCommand.class),
                 CommandTree.of(RestoreCommand.class),
+                CommandTree.of(ScrubCommand.class),
                 CommandTree.of(AwaitSafeToStopCommand.class));
     }
 

@@ -25,6 +25,7 @@ public final class TopicCommand {
                 CommandTree.of(AlterTopicCommand.class),
                 CommandTree.of(ReassignTopicCommand.class),
                 CommandTree.of(ReassignmentsCommand.class),
-                CommandTree.of(ElectTopicCommand.class));
+                CommandTree.of(ElectTopicCommand.class),
+                CommandTree.of(AcceptLossCommand.class));
     }
 }

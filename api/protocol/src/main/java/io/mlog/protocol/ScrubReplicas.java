@@ -1,0 +1,39 @@
+package io.mlog.protocol;
+
+import java.util.List;
+
+/**
+ * Checks all replicas of this broker for corruption, and returns the progress of that check.
+ *
+ * <p>Internal: not part of the Java API.
+ */
+public final class ScrubReplicas {
+    private ScrubReplicas() {}
+
+    /**
+     * The request.
+     *
+     * @param start whether to begin a check, unless one is running
+     */
+    public record Request(@OmitDefault boolean start) implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The state of the last check.
+     *
+     * @param state none, running or done
+     * @param repaired the number of replicas that were repaired since it began
+     * @param problems the replicas that are still corrupt or could not be checked, at most 100
+     */
+    public record Response(
+            String state, long checkedBytes, long totalBytes, int repaired, List<String> problems)
+            implements RpcResponse {
+        public Response {
+            problems = List.copyOf(problems);
+        }
+    }
+}

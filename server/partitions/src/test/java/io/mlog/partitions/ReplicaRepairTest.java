@@ -1,0 +1,129 @@
+package io.mlog.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.model.Acks;
+import io.mlog.model.ErrorCode;
+import io.mlog.records.Codec;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.storage.log.LogRepair.Loss;
+import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rows of the table in {@link ReplicaRepair}. */
+final class ReplicaRepairTest extends ThreeReplicas {
+    @Test
+    void aLeaderKeepsLeadingAndItsConsumersRetryUntilItIsRepaired() {
+        commit("a", "b");
+        leader.corruptFirstBatch();
+
+        leader.partition.tick(0);
+        assertThat(leader.proposals).isEmpty();
+        assertThat(leader.consume(0, false).error()).isEqualTo(ErrorCode.STORAGE_ERROR);
+
+        leader.consumeLater(0, false, 5000);
+        assertThat(leader.fetched).as("a fetch waits for the repair").isEmpty();
+
+        leader.repairFrom(second);
+        assertThat(leader.fetched.getLast().records().sizeBytes()).isPositive();
+        assertThat(leader.log()).containsExactly("0=a", "1=b");
+        assertThat(leader.partition.status().problem()).isEmpty();
+    }
+
+    @Test
+    void withoutAnyCopyWritesContinueAndTheProblemNamesTheOffsets() {
+        commit("a", "b");
+        List.of(leader, second, third).forEach(Node::corruptFirstBatch);
+        second.repairFrom();
+        third.repairFrom();
+
+        leader.repairFrom(second, third);
+        leader.partition.tick(0);
+
+        assertThat(leader.proposals).isEmpty();
+        assertThat(leader.consume(0, false).error()).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
+        assertThat(leader.partition.status().problem())
+                .contains("offsets 0.", "mlog topic accept-loss orders --partition 0");
+        commit("c");
+        assertThat(leader.hw()).isEqualTo(3);
+    }
+
+    @Test
+    void anUnreachableReplicaIsNoEvidenceOfALoss() {
+        commit("a");
+        leader.corruptFirstBatch();
+
+        var silent =
+                new ReplicaRepair.Peer(
+                        "n2",
+                        true,
+                        _ -> {
+                            throw new IOException("no response");
+                        });
+        assertThat(leader.partition.repair().attempt(List.of(silent), Loss.REPORT)).isPresent();
+
+        assertThat(leader.consume(0, false).error()).isEqualTo(ErrorCode.STORAGE_ERROR);
+        assertThat(leader.partition.status().problem()).endsWith("waits for n2 (no response)");
+    }
+
+    @Test
+    void aLeaderResignsIfOnlyItHadAnUncommittedBatch() {
+        commit();
+        produce(leader, "uncommitted");
+        leader.corruptFirstBatch();
+
+        leader.repairFrom(second, third);
+        leader.partition.tick(0);
+
+        assertThat(leader.proposals.getLast().isr()).noneMatch(member -> member.brokerId() == 1);
+    }
+
+    @Test
+    void aFollowerOutsideTheIsrKeepsItsLogAndFetchesAfterTheRepair() {
+        commit("a", "b");
+        third.corruptFirstBatch();
+        all(2, 2, 1, 1, 2);
+        assertThat(third.partition.position()).isEmpty();
+
+        third.repairFrom(leader);
+
+        assertThat(third.position().fetchOffset()).isEqualTo(2);
+        assertThat(third.log()).containsExactly("0=a", "1=b");
+    }
+
+    @Test
+    void producersThatAStartCouldNotReplayAreKnownAfterTheRepair() throws IOException {
+        commit("a");
+        leader.produce(Acks.LEADER, idempotent());
+        leader.answer();
+        commit();
+        third.checkpoint();
+        third.disk.flipBit(new SegmentFiles(third.partition.log().directory(), 0).log(), 7, 3);
+        third.crash(Crash.PROCESS);
+        third.image(3, 2, 2, 1, 3);
+
+        third.repairFrom(leader);
+
+        third.produce(Acks.LEADER, idempotent());
+        assertThat(third.log()).containsExactly("0=a", "1=x");
+    }
+
+    private static ByteBuffer idempotent() {
+        RecordBatchBuilder builder = new RecordBatchBuilder(256, 256);
+        builder.reset(Codec.NONE);
+        builder.producer(7, (short) 0, 0);
+        builder.appendValue(1, new byte[] {'x'}, 0, 1);
+        return builder.build();
+    }
+
+    private void commit(String... values) {
+        lead(1, 1);
+        produce(leader, values);
+        second.catchUpWith(leader);
+        third.catchUpWith(leader);
+    }
+}

@@ -1,0 +1,454 @@
+package io.mlog.systemtests.faults;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.protocol.Finding;
+import io.mlog.scale.Scale;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TestCluster;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Corrupt files in a cluster of three brokers. Each row of the table has its own topic. Read errors
+ * need a disk in memory, and are in {@code RepairTest}.
+ */
+@Timeout(1800)
+final class RepairTableTest {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final List<String> VALUES =
+            IntStream.range(0, 30)
+                    .mapToObj(i -> "pay %06d ".formatted(i) + "x".repeat(60))
+                    .toList();
+
+    private static TestCluster cluster;
+    private static Admin admin;
+
+    enum Topic {
+        PLAIN,
+        COMPACTED,
+        TRANSACTIONAL,
+        TIERED
+    }
+
+    enum Fault {
+        FLIPPED_BIT,
+        ZEROED_BLOCK,
+        TRUNCATED,
+        DELETED
+    }
+
+    enum File {
+        FIRST_SEGMENT(".log"),
+        LAST_SEGMENT(".log"),
+        INDEX(".idx"),
+        TIME_INDEX(".timeidx"),
+        LEADER_EPOCHS("leader-epochs"),
+        METADATA("partition.metadata"),
+        SNAPSHOT(".snapshot");
+
+        private final String ending;
+
+        File(String ending) {
+            this.ending = ending;
+        }
+
+        /** A running broker does not read its small files. */
+        boolean isScrubbed() {
+            return ending.endsWith("log") || ending.endsWith("idx");
+        }
+    }
+
+    private record Row(Topic topic, File file, Fault fault, boolean leader, boolean running) {
+        String name() {
+            return "%s.%s.%s.%s.%s"
+                    .formatted(
+                            topic,
+                            file,
+                            fault,
+                            leader ? "leader" : "follower",
+                            running ? "running" : "stopped");
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = TestCluster.in(directory, 3);
+        String store = Files.createDirectory(directory.resolve("store")).toUri().toString();
+        for (int node : cluster.nodes()) {
+            cluster.node(node)
+                    .flag(
+                            "--remote-store",
+                            store,
+                            "--remote-upload-ms",
+                            "1000",
+                            "--balance",
+                            "off");
+        }
+        cluster.start();
+        admin = KafkaClients.admin(cluster.addresses());
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    @Test
+    @Tag("scaled")
+    void everyRecordIsServedAndEveryReplicaIsRepaired() throws Exception {
+        List<Row> rows = sample();
+        Map<String, Topic> topics = new HashMap<>();
+        rows.forEach(row -> topics.put(row.name(), row.topic));
+        fill(topics);
+        Map<Row, Integer> victims = new HashMap<>();
+        for (Row row : rows) {
+            int leader = cluster.leader(1, row.name());
+            victims.put(row, row.leader ? leader : leader % 3 + 1);
+        }
+
+        for (int node : cluster.nodes()) {
+            cluster.node(node).stop();
+            for (Row row : rows) {
+                if (!row.running && victims.get(row) == node) {
+                    strike(file(node, row.name(), row.file), row.fault);
+                }
+            }
+            cluster.node(node).start();
+            cluster.awaitConverged();
+        }
+        for (Row row : rows) {
+            if (row.running) {
+                int leader = cluster.leader(1, row.name());
+                strike(file(row.leader ? leader : leader % 3 + 1, row.name(), row.file), row.fault);
+            }
+        }
+
+        assertThat(mlog("cluster", "scrub").ok().out())
+                .contains("node-1: checked", "node-3: checked");
+        for (Row row : rows) {
+            assertThat(read(row.name())).as(row.name()).isEqualTo(VALUES);
+            assertReplicasAreEqual(row.name());
+        }
+        assertThat(findings("LOG_REPAIRED")).isNotEmpty();
+        assertThat(findings("DAMAGED_LOG")).isEmpty();
+        for (int node : cluster.nodes()) {
+            cluster.node(node).stop();
+            Ran verified =
+                    Commands.run(
+                            LIMIT,
+                            Launch.bin("mlog", "verify", cluster.node(node).dataDir().toString()));
+            cluster.node(node).start();
+            cluster.awaitConverged();
+            verified.ok();
+        }
+    }
+
+    private static List<Row> sample() {
+        List<Row> rows = new ArrayList<>();
+        for (Topic topic : Topic.values()) {
+            for (File file : File.values()) {
+                for (Fault fault : Fault.values()) {
+                    for (boolean leader : List.of(true, false)) {
+                        rows.add(new Row(topic, file, fault, leader, false));
+                        if (file.isScrubbed()) {
+                            rows.add(new Row(topic, file, fault, leader, true));
+                        }
+                    }
+                }
+            }
+        }
+        Collections.shuffle(rows, new Random(Scale.seed(1)));
+        return rows.subList(0, Scale.of(24, rows.size()));
+    }
+
+    @Test
+    void threeReplicasThatAreCorruptAtDifferentOffsetsServeEveryRecord() throws Exception {
+        fill(Map.of("three", Topic.PLAIN));
+        for (int node : cluster.nodes()) {
+            flipValue(node, "three", node);
+        }
+        // Until then, a broker may trust the bytes that it has written.
+        mlog("cluster", "scrub");
+
+        assertThat(read("three")).isEqualTo(VALUES);
+        Await.until(LIMIT, "the repairs", () -> findings("DAMAGED_LOG").isEmpty());
+        assertReplicasAreEqual("three");
+    }
+
+    @Test
+    void theStoreRepairsABatchThatIsCorruptOnEveryReplica() throws Exception {
+        fill(Map.of("uploaded", Topic.TIERED));
+        mlog("cluster", "backup").ok();
+        for (int node : cluster.nodes()) {
+            flipValue(node, "uploaded", 2);
+        }
+
+        mlog("cluster", "scrub").ok();
+
+        assertThat(read("uploaded")).isEqualTo(VALUES);
+    }
+
+    @Test
+    void withoutAnyCopyOneCommandGivesUpOnlyTheCorruptBatch() throws Exception {
+        fill(Map.of("lost", Topic.PLAIN));
+        for (int node : cluster.nodes()) {
+            flipValue(node, "lost", 2);
+        }
+        assertThat(mlog("cluster", "scrub").exit()).isOne();
+        Await.until(
+                LIMIT,
+                "the finding",
+                () ->
+                        findings("DAMAGED_LOG").stream()
+                                .anyMatch(each ->
+                                        each.contains(
+                                                "offsets 2. To give them up, run mlog topic accept-loss lost --partition 0")));
+        try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
+            producer.send(new ProducerRecord<>("lost", "later".getBytes(UTF_8))).get();
+        }
+
+        int follower = cluster.leader(1, "lost") % 3 + 1;
+        cluster.node(follower).stop();
+        Ran rejected = mlog("topic", "accept-loss", "lost", "--partition", "0");
+        cluster.node(follower).start();
+        cluster.awaitConverged();
+        assertThat(rejected.exit()).isOne();
+        assertThat(rejected.err()).contains("node-" + follower, "--force");
+
+        mlog("cluster", "scrub");
+        assertThat(mlog("topic", "accept-loss", "lost", "--partition", "0").ok().out())
+                .contains("gave up offsets 2 to 2");
+
+        assertThat(read("lost"))
+                .containsExactlyElementsOf(
+                        Stream.concat(
+                                        VALUES.stream()
+                                                .filter(value -> !value.equals(VALUES.get(2))),
+                                        Stream.of("later"))
+                                .toList());
+        mlog("cluster", "scrub").ok();
+        assertThat(directory(follower, "lost").resolve("00000000000000000002-cut-1.log"))
+                .isNotEmptyFile();
+    }
+
+    @Test
+    void aCoordinatorWithACorruptLogRepairsItAndLoadsItsGroups() throws Exception {
+        fill(Map.of("committed", Topic.PLAIN));
+        var offsets =
+                Map.of(new TopicPartition("committed", 0), new OffsetAndMetadata(17, "the commit"));
+        admin.alterConsumerGroupOffsets("readers", offsets).all().get();
+        cluster.awaitConverged();
+        int port =
+                admin.describeConsumerGroups(List.of("readers"))
+                        .all()
+                        .get()
+                        .get("readers")
+                        .coordinator()
+                        .port();
+        int coordinator =
+                cluster.nodes().stream()
+                        .filter(node -> cluster.node(node).rpcPort() == port)
+                        .findFirst()
+                        .orElseThrow();
+        for (int node : cluster.nodes()) {
+            cluster.node(node).stop();
+        }
+        for (int node : cluster.nodes()) {
+            if (node != coordinator) {
+                try (Stream<Path> files = Files.walk(cluster.node(node).dataDir())) {
+                    List<Path> segments =
+                            files.filter(file ->
+                                            file.toString().matches(".*__consumer_offsets-.*log"))
+                                    .toList();
+                    assertThat(flipText(segments, "the commit")).isTrue();
+                }
+            }
+        }
+        cluster.startAgain();
+        cluster.node(coordinator).stop();
+        var loaded = admin.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata();
+        cluster.node(coordinator).start();
+        cluster.awaitConverged();
+
+        assertThat(loaded.get()).isEqualTo(offsets);
+        mlog("cluster", "scrub").ok();
+    }
+
+    private static void fill(Map<String, Topic> topics) throws Exception {
+        List<NewTopic> created = new ArrayList<>();
+        topics.forEach((name, topic) ->
+                created.add(
+                        new NewTopic(name, 1, (short) 3)
+                                .configs(
+                                        Map.of(
+                                                "segment.bytes",
+                                                "1024",
+                                                "index.interval.bytes",
+                                                "200",
+                                                "cleanup.policy",
+                                                topic == Topic.COMPACTED ? "compact" : "delete",
+                                                "remote.storage.enable",
+                                                Boolean.toString(topic == Topic.TIERED)))));
+        admin.createTopics(created).all().get();
+        cluster.awaitConverged();
+        try (var plain = KafkaClients.producer(cluster.addresses(), Map.of("linger.ms", 0));
+                var transactional =
+                        KafkaClients.producer(
+                                cluster.addresses(), Map.of("transactional.id", "filler"))) {
+            boolean transactions = topics.containsValue(Topic.TRANSACTIONAL);
+            if (transactions) {
+                transactional.initTransactions();
+            }
+            for (int i = 0; i < VALUES.size(); i++) {
+                byte[] value = VALUES.get(i).getBytes(UTF_8);
+                if (transactions) {
+                    transactional.beginTransaction();
+                }
+                topics.forEach((name, topic) -> {
+                    var _ =
+                            (topic == Topic.TRANSACTIONAL ? transactional : plain)
+                                    .send(new ProducerRecord<>(name, value, value));
+                });
+                plain.flush();
+                if (transactions) {
+                    transactional.commitTransaction();
+                }
+            }
+        }
+        cluster.awaitConverged();
+    }
+
+    private static List<String> read(String topic) {
+        List<String> values = new ArrayList<>();
+        try (var consumer =
+                KafkaClients.consumer(
+                        cluster.addresses(),
+                        Map.of(
+                                "isolation.level",
+                                "read_committed",
+                                "fetch.max.wait.ms",
+                                10,
+                                "check.crcs",
+                                false))) {
+            KafkaClients.readToEnd(
+                    consumer,
+                    List.of(new TopicPartition(topic, 0)),
+                    record -> values.add(new String(record.value(), UTF_8)));
+        }
+        return values;
+    }
+
+    private static void assertReplicasAreEqual(String topic) throws IOException {
+        for (int node : List.of(2, 3)) {
+            assertThat(log(node, topic)).as("%s on node-%d", topic, node).isEqualTo(log(1, topic));
+        }
+    }
+
+    private static String log(int node, String topic) throws IOException {
+        StringBuilder bytes = new StringBuilder();
+        for (Path segment : files(node, topic, ".log")) {
+            bytes.append(Files.readString(segment, StandardCharsets.ISO_8859_1));
+        }
+        return bytes.toString();
+    }
+
+    private static Path file(int node, String topic, File file) throws IOException {
+        List<Path> files = files(node, topic, file.ending);
+        return file == File.LAST_SEGMENT ? files.getLast() : files.getFirst();
+    }
+
+    private static List<Path> files(int node, String topic, String ending) throws IOException {
+        try (Stream<Path> files = Files.list(directory(node, topic))) {
+            return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+        }
+    }
+
+    private static Path directory(int node, String topic) {
+        return cluster.node(node).dataDir().resolve(topic + "-0");
+    }
+
+    private static void strike(Path path, Fault fault) throws IOException {
+        int size = (int) Files.size(path);
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            switch (fault) {
+                case FLIPPED_BIT -> flip(path, size / 2);
+                case ZEROED_BLOCK -> {
+                    file.seek(size / 3);
+                    file.write(new byte[size / 3]);
+                }
+                case TRUNCATED -> file.setLength(size / 2);
+                case DELETED -> Files.delete(path);
+            }
+        }
+    }
+
+    private static void flipValue(int node, String topic, int offset) throws IOException {
+        assertThat(flipText(files(node, topic, ".log"), VALUES.get(offset))).isTrue();
+    }
+
+    private static boolean flipText(List<Path> files, String text) throws IOException {
+        for (Path file : files) {
+            int position = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+            if (position >= 0) {
+                flip(file, position + 4);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void flip(Path path, int position) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(position);
+            int found = file.read();
+            file.seek(position);
+            file.write(found ^ 1);
+        }
+    }
+
+    private static List<String> findings(String cause) {
+        try (AdminClient client = AdminClient.connect(cluster.addresses())) {
+            var survey = client.inspect().survey(_ -> false);
+            return Stream.concat(survey.findings().stream(), survey.notes().stream())
+                    .filter(each -> each.cause().equals(cause))
+                    .map(Finding::sentence)
+                    .toList();
+        }
+    }
+
+    private static Ran mlog(String... words) throws IOException, InterruptedException {
+        return Commands.run(
+                LIMIT, Launch.bin("mlog", words).env("MLOG_ADDRS", cluster.addresses()));
+    }
+}
