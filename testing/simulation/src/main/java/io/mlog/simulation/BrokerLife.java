@@ -343,6 +343,18 @@ final class BrokerLife {
         }
     }
 
+    /** Moves the recovery point of a replica to its log end; false if the disk prevents that. */
+    boolean flushAndCheckpoint(Partition replica) {
+        replica.maintenance().flush();
+        try {
+            replica.log().flush();
+            directory.writeCheckpoints(highWatermarks());
+            return true;
+        } catch (IOException | MlogException _) {
+            return false;
+        }
+    }
+
     private Map<TopicPartition, Long> highWatermarks() {
         Map<TopicPartition, Long> highWatermarks = new HashMap<>();
         hosted.all().forEach(each -> highWatermarks.put(each.name(), each.highWatermark()));

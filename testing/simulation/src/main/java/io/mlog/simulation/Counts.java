@@ -19,6 +19,7 @@ final class Counts {
         CRASHES,
         POWER_CUTS,
         LOSSY_DISKS,
+        CORRUPT_BATCHES,
         ORDERLY_STOPS,
         RESTARTS,
         PAUSES,

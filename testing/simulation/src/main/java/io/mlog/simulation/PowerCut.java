@@ -66,7 +66,7 @@ final class PowerCut {
     private List<Integer> whole() {
         Set<Integer> whole = new HashSet<>();
         machines.all().stream()
-                .filter(SimulatedBroker::hasKnownDisk)
+                .filter(each -> each.hasKnownDisk() && !each.mayBeCorrupt())
                 .forEach(each -> whole.add(each.id()));
         for (int index = 0; index < machines.settings().partitions(); index++) {
             int partition = index;

@@ -1,5 +1,7 @@
 package io.mlog.simulation;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
 import io.mlog.partitions.LeaderStatus;
 import io.mlog.partitions.Partition;
@@ -194,7 +196,16 @@ final class ReplicaWatch {
         }
         long end = records.wholeBatchesBelow(to);
         for (long next = Math.max(from, log.logStartOffset()); next < end; ) {
-            ByteBuffer batches = bytes(log.read(next, 1 << 20, to, true));
+            ByteBuffer batches;
+            try {
+                batches = bytes(log.read(next, 1 << 20, to, true));
+            } catch (MlogException failure) {
+                if (failure.code() != ErrorCode.CORRUPT_MESSAGE || !broker.mayBeCorrupt()) {
+                    throw failure;
+                }
+                next = records.batch(verified++).endOffset();
+                continue;
+            }
             if (!batches.hasRemaining()) {
                 throw new Violation(
                         "%s has nothing at %d, below its high watermark %d"

@@ -38,6 +38,7 @@ final class SimulatedBroker {
     private String directoryId = "";
     private boolean power = true;
     private int lives;
+    private boolean mayBeCorrupt;
 
     SimulatedBroker(int id, Machines machines, RandomGenerator random) {
         this.id = id;
@@ -103,6 +104,15 @@ final class SimulatedBroker {
 
     boolean wasRemovedAfter(int partition, int partitionEpoch) {
         return removedInEpoch[partition] > partitionEpoch;
+    }
+
+    /** Whether {@link Corruptions} strikes this disk, so that a read may fail. */
+    boolean mayBeCorrupt() {
+        return mayBeCorrupt;
+    }
+
+    void mayBeCorrupt(boolean yes) {
+        mayBeCorrupt = yes;
     }
 
     boolean hasPower() {

@@ -31,6 +31,9 @@ public final class Simulation {
     /** One of so many runs with a remote store and without transactions has a compacted topic. */
     private static final int COMPACTED_EVERY = 5;
 
+    /** One of so many runs without further features corrupts batches. */
+    private static final int CORRUPTING_EVERY = 7;
+
     /** A run with transactions, the balancer or a remote store has so many times the events. */
     private static final int LONGER = 6;
 
@@ -152,6 +155,11 @@ public final class Simulation {
         } else {
             beginClients();
         }
+        Optional<Corruptions> corruptions =
+                seed > 0 && seed < FIRST_BALANCING_SEED && seed % CORRUPTING_EVERY == 0
+                        ? Optional.of(new Corruptions(cluster, new SplittableRandom(seed)))
+                        : Optional.empty();
+        corruptions.ifPresent(Corruptions::begin);
         balancing.ifPresent(SimulatedBalancing::begin);
         faults.begin();
         tierFaults.ifPresent(TierFaults::begin);
@@ -165,6 +173,7 @@ public final class Simulation {
         faults.end();
         tierFaults.ifPresent(TierFaults::end);
         balancing.ifPresent(SimulatedBalancing::endFaults);
+        corruptions.ifPresent(Corruptions::awaitRepairs);
         cluster.until("heals", SETTLE_MS, () -> isHealed());
         balancing.ifPresent(each -> each.checkMovesStop(cluster, SETTLE_MS));
         if (settings.hasTransactions()) {

@@ -216,6 +216,20 @@ record Mutant(
                             "a log whose records are all deleted is the longest",
                             3000),
                     new Mutant(
+                            "reads are not verified",
+                            STORAGE + "log/LogReader.java",
+                            "!segment.needsCheck(from.position(), to.position())",
+                            "to.position() > 0",
+                            "replicas that are corrupt at different offsets repair each other",
+                            100),
+                    new Mutant(
+                            "corrupt batches are not repaired",
+                            STORAGE + "log/Copies.java",
+                            "if (!batches.hasRemaining()) {",
+                            "if (batches.limit() >= 0) {",
+                            "replicas that are corrupt at different offsets repair each other",
+                            100),
+                    new Mutant(
                             "a marker forgotten at a cut",
                             STORAGE + "log/PartitionLog.java",
                             ".run(log.segments().list(), logStartOffset(), producers);",

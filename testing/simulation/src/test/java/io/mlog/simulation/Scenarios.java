@@ -4,9 +4,11 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.model.Acks;
+import io.mlog.records.BatchHeader;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -48,6 +50,9 @@ public final class Scenarios {
         all.put("an empty disk leads nothing", Scenarios::emptyDisk);
         all.put("one that stays dead is not waited for for ever", Scenarios::oneStaysDead);
         all.put("who leads with a hole in its log gives way", Scenarios::leaderWithAHole);
+        all.put(
+                "replicas that are corrupt at different offsets repair each other",
+                Scenarios::corruptEverywhere);
         all.put("deleted records stay deleted under the next leader", Scenarios::deletedOnAll);
         all.put("deleted records stay deleted after a power loss", Scenarios::deletedOnDisk);
         all.put("a replica joins the ISR without deleted records", Scenarios::deletedBeforeJoin);
@@ -517,6 +522,20 @@ public final class Scenarios {
         scene.broker(3).damageSafeEnds();
         scene.settle();
         check(scene.end(3) == 4, "nobody could follow beyond the hole");
+    }
+
+    private static void corruptEverywhere() {
+        Scene scene = new Scene();
+        scene.appendSettled(3);
+        Corruptions corruptions = new Corruptions(scene.cluster(), new SplittableRandom(1));
+        for (int id = 1; id <= 3; id++) {
+            check(corruptions.strike(scene.broker(id), 0, id - 1, BatchHeader.SIZE), "a bit flips");
+        }
+        scene.run(10_000); // until the brokers no longer trust what they wrote
+        scene.cluster().invariants().checkAtRest();
+        scene.appendSettled(1);
+        corruptions.awaitRepairs();
+        scene.settle();
     }
 
     private static void oneStaysDead() {

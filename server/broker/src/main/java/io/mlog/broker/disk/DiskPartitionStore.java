@@ -190,18 +190,21 @@ public final class DiskPartitionStore implements PartitionStore {
     private List<TopicIdPartition> suspects(MetadataImage image) {
         List<TopicIdPartition> suspects = new ArrayList<>();
         List<String> losses = new ArrayList<>();
-        if (directory.hadCorruptJournal()) {
-            losses.add(
-                    "the journal was corrupt or truncated, so partitions without another in-sync replica may lack their last records");
-        }
+        boolean aloneInSync = false;
         for (TopicImage topic : new TreeMap<>(image.topicsByName()).values()) {
             for (PartitionImage partition : topic.partitions()) {
+                aloneInSync |= partition.isr().equals(List.of(context.self().brokerId()));
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());
                 if (partition.replicas().contains(context.self().brokerId())
                         && hasLost(name, topic.id(), partition, losses)) {
                     suspects.add(new TopicIdPartition(topic.id(), partition.partition()));
                 }
             }
+        }
+        if (directory.hadCorruptJournal() && aloneInSync) {
+            losses.add(
+                    0,
+                    "the journal was corrupt or truncated, so partitions without another in-sync replica may lack their last records");
         }
         LossNotes.append(directory, context.clock().millis(), losses);
         return suspects;

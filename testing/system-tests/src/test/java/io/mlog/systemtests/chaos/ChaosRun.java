@@ -143,6 +143,7 @@ final class ChaosRun {
                 BalancedJob.unbalance(cluster, node);
                 BalancedJob.unpin(cluster);
             }
+            case Fault.CorruptBatch(Target target) -> disks.corrupt(step, target);
             case Fault.StoreOutage() -> disks.hideStore(step, store);
             case Fault.RenewCertificates() -> secrets.renewCertificates(step);
             case Fault.ReplaceKey(Target killed) -> secrets.replaceKey(step, stage.resolve(killed));

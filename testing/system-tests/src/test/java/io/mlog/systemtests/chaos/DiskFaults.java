@@ -1,12 +1,19 @@
 package io.mlog.systemtests.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
+import io.mlog.records.BatchHeader;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 
@@ -91,6 +98,33 @@ final class DiskFaults {
         } finally {
             cluster.disk(node).heal();
         }
+    }
+
+    /** Flips a bit in the checksum of the node's first batch. */
+    void corrupt(Step step, Target target) throws Exception {
+        cluster.awaitConverged();
+        int node = stage.resolve(target);
+        Path segment =
+                Folders.files(cluster.node(node).dataDir().resolve(stage.topic().name() + "-0"))
+                        .stream()
+                        .filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow();
+        stage.begin(step, "a bit flips in " + segment);
+        byte[] intact;
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            intact = new byte[BatchHeader.CRC_START];
+            file.readFully(intact);
+            file.seek(intact.length - 1L);
+            file.write(intact[intact.length - 1] ^ 1);
+        }
+        stage.tell(cluster.mlog(Duration.ofMinutes(5), "cluster", "scrub").ok().out().strip());
+        try (InputStream repaired = Files.newInputStream(segment)) {
+            assertThat(repaired.readNBytes(intact.length)).isEqualTo(intact);
+        } catch (NoSuchFileException _) {
+            stage.tell("retention or the balancer has removed the segment");
+        }
+        stage.hold(step);
     }
 
     void hideStore(Step step, Path store) throws Exception {

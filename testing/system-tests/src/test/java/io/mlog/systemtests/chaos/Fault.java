@@ -68,6 +68,9 @@ sealed interface Fault {
     /** Its disk has no room, for records only or for anything. */
     record FullDisk(Target target, boolean toTheLastByte) implements Fault {}
 
+    /** A bit flips in an old batch of the running node, and all replicas are scrubbed. */
+    record CorruptBatch(Target target) implements Fault {}
+
     /** What it forces does not get to its disk. */
     record HangingDisk(Target target) implements Fault {}
 
@@ -118,6 +121,7 @@ sealed interface Fault {
                     WipeFirstNode _,
                     FullDisk _,
                     HangingDisk _,
+                    CorruptBatch _,
                     Unbalance _,
                     StoreOutage _,
                     RenewCertificates _ ->

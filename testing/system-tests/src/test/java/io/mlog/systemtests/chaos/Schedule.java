@@ -40,7 +40,8 @@ final class Schedule {
                     s -> new Fault.Unbalance(s.target()),
                     s -> new Fault.StoreOutage(),
                     s -> new Fault.RenewCertificates(),
-                    s -> new Fault.ReplaceKey(s.target()));
+                    s -> new Fault.ReplaceKey(s.target()),
+                    s -> new Fault.CorruptBatch(s.target()));
 
     private static final List<Target> TARGETS = List.of(Target.values());
 
