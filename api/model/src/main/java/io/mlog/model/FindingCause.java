@@ -26,6 +26,7 @@ public enum FindingCause {
     BATCH_SIZE_LIMITED,
     NO_FILE_DESCRIPTORS,
     RETENTION_PAUSED,
+    CLOCK_SKEW,
 
     // Disks
     DISK_FULL,

@@ -52,6 +52,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 DeleteRecords.Request,
                 DeleteTopic.Request,
                 DescribeBalance.Request,
+                DescribeClock.Request,
                 DescribeCluster.Request,
                 DescribeConfigs.Request,
                 DescribeDeliveries.Request,

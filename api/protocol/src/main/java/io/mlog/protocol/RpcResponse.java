@@ -47,6 +47,7 @@ public sealed interface RpcResponse extends Message
                 DeleteRecords.Response,
                 DeleteTopic.Response,
                 DescribeBalance.Response,
+                DescribeClock.Response,
                 DescribeCluster.Response,
                 DescribeConfigs.Response,
                 DescribeDeliveries.Response,

@@ -47,6 +47,7 @@ import io.mlog.core.replication.IsrMember;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.balance.Balancing;
+import io.mlog.features.clock.ClusterClock;
 import io.mlog.features.groups.ConsumerGroups;
 import io.mlog.features.history.History;
 import io.mlog.features.schemas.LazyRegistry;
@@ -251,6 +252,8 @@ final class BrokerStart {
         FeatureContext broker = context(directory, member, reserve, scans, previews);
         Features features = new Features(image -> followSettings(image, broker), metrics, closing);
         StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
+        features.add(broker.clock());
+        broker.timer().every(ClusterClock.TICK_MS, broker.clock()::tick);
         ProducerIds producerIds = new ProducerIds(broker.log());
 
         beforeRecovery(features, broker, member, producerIds);
@@ -441,6 +444,8 @@ final class BrokerStart {
                 flusher,
                 flushes,
                 timer,
+                new ClusterClock(
+                        self.brokerId(), config.node().nodeId(), log::image, client, clock, timer),
                 workers,
                 given.memory(),
                 client,
@@ -480,14 +485,15 @@ final class BrokerStart {
                         broker.self(),
                         broker.flusher(),
                         timer,
-                        clock,
+                        broker.clock(),
                         new IsrLimits(
                                 config.replication().isrLagRecords(),
                                 config.replication().isrLagMs()),
                         new IsrProposalSender(broker.self(), log, timer),
                         features.service(Replication.class).followers(),
                         features.service(Enlister.class),
-                        features.service(RemoteTier.class));
+                        features.service(RemoteTier.class),
+                        broker.clock());
         Reconciler reconciler;
         try (recovery) {
             reconciler =
@@ -542,9 +548,14 @@ final class BrokerStart {
             ExecutorService recovery) {
         ProducerBudget producers =
                 new ProducerBudget(
-                        broker.memory(), broker.log()::image, storage.producerIdExpirationMs());
+                        broker.memory(),
+                        broker.log()::image,
+                        storage.producerIdExpirationMs(),
+                        broker.clock());
         broker.timer()
-                .every(ProducerBudget.SWEEP_MS, () -> producers.sweep(hosted, clock.millis()));
+                .every(
+                        ProducerBudget.SWEEP_MS,
+                        () -> producers.sweep(hosted, broker.clock().millis()));
         return new DiskPartitionStore(
                 broker.directory(),
                 new DiskPartitionStore.Tuning(producers, settings::topicDefaults),

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.features.client.BrokerClient;
+import io.mlog.features.clock.ClusterClock;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  * @param clientTopics the same with the restrictions that apply to clients
  * @param scans for short reads from the disk; rejects tasks when it is full
  * @param timer shared by all features; its tasks must not block
+ * @param clock dates what expires by age, and limits the time for such deletions
  * @param client sends requests to other brokers
  * @param fatal called with an error after which the broker cannot continue
  */
@@ -44,6 +46,7 @@ public record FeatureContext(
         Flusher flusher,
         FlushMeter flushes,
         ScheduledTimer timer,
+        ClusterClock clock,
         Workers workers,
         MemoryBudget memory,
         BrokerClient client,

@@ -49,7 +49,7 @@ final class LocalRetention {
      *
      * @return how many segments were dropped because their records are deleted
      */
-    int apply(long nowMs) {
+    int apply(long deletionMs) {
         if (replica.leads()) {
             replica.log()
                     .advanceLogStart(
@@ -61,8 +61,8 @@ final class LocalRetention {
             expiredEnd = 0;
             return 0;
         }
-        int dropped = replica.log().deleteExpired(limits(0), nowMs, uptimeMs());
-        expiredEnd = replica.log().expiredEnd(limits(Long.MAX_VALUE), nowMs, uptimeMs());
+        int dropped = replica.log().deleteExpired(limits(0), deletionMs, uptimeMs());
+        expiredEnd = replica.log().expiredEnd(limits(Long.MAX_VALUE), deletionMs, uptimeMs());
         return dropped;
     }
 
@@ -114,7 +114,9 @@ final class LocalRetention {
         replica.locked(() -> {
             if (maintenance.mayChangeLog() && applies()) {
                 dropped[0] =
-                        replica.log().deleteExpired(limits(storedEnd), replica.nowMs(), uptimeMs());
+                        replica.log()
+                                .deleteExpired(
+                                        limits(storedEnd), maintenance.deletionMs(), uptimeMs());
                 if (!replica.leads()) {
                     // The leader learns only a durable start, and needs it if objects are lost.
                     replica.saveLogStartSoon();

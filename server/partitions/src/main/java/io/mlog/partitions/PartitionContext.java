@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.partitions.flush.Flusher;
@@ -23,7 +24,32 @@ public record PartitionContext(
         IsrProposals proposals,
         FollowerListener followers,
         Enlister enlister,
-        RemoteTier remote) {
+        RemoteTier remote,
+        DeletionClock deletionClock) {
+
+    /** For a clock that needs no confirmation. */
+    public PartitionContext(
+            IsrMember self,
+            Flusher flusher,
+            Timer timer,
+            InstantSource clock,
+            IsrLimits isrLimits,
+            IsrProposals proposals,
+            FollowerListener followers,
+            Enlister enlister,
+            RemoteTier remote) {
+        this(
+                self,
+                flusher,
+                timer,
+                clock,
+                isrLimits,
+                proposals,
+                followers,
+                enlister,
+                remote,
+                DeletionClock.UNCHECKED);
+    }
 
     /** Without a remote store. */
     public PartitionContext(

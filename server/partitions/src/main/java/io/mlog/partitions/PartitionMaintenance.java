@@ -131,6 +131,7 @@ public final class PartitionMaintenance implements FlushTarget {
         boolean[] needsBase = {false};
         PartitionSettings now = replica.settings();
         long nowMs = replica.nowMs();
+        long deletionMs = deletionMs();
         replica.locked(() -> {
             if (mayChangeLog()) {
                 replica.producers().expire(nowMs);
@@ -138,9 +139,9 @@ public final class PartitionMaintenance implements FlushTarget {
                         replica.log()
                                 .deleteExpired(
                                         totalRetention(now),
-                                        nowMs,
+                                        deletionMs,
                                         replica.context().timer().nowMs());
-                dropped[0] += localRetention.apply(nowMs);
+                dropped[0] += localRetention.apply(deletionMs);
                 needsBase[0] = replica.tiered().needsProducerBase();
                 now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
             }
@@ -150,12 +151,17 @@ public final class PartitionMaintenance implements FlushTarget {
             flush(); // A quiet partition has no append that would cause this flush.
         }
         if (needsBase[0]) {
-            dropped[0] += deleteAfterSavingProducers(nowMs);
+            dropped[0] += deleteAfterSavingProducers(deletionMs);
         }
         free(dropped[0]);
         localRetention.checkStore();
         replica.log().unloadIdleSegments();
         return dropped[0];
+    }
+
+    /** The time by which records expire. */
+    long deletionMs() {
+        return replica.context().deletionClock().limit(replica.nowMs());
     }
 
     /**
@@ -206,7 +212,7 @@ public final class PartitionMaintenance implements FlushTarget {
     }
 
     /** Without that state, a restart would forget the producers whose batches are only remote. */
-    private int deleteAfterSavingProducers(long nowMs) {
+    private int deleteAfterSavingProducers(long deletionMs) {
         try {
             replica.log().producerBase().advance(replica.readableEnd());
         } catch (MlogException failure) {
@@ -217,7 +223,7 @@ public final class PartitionMaintenance implements FlushTarget {
         replica.locked(() -> {
             if (mayChangeLog()) {
                 replica.flushed();
-                dropped[0] = localRetention.apply(nowMs);
+                dropped[0] = localRetention.apply(deletionMs);
             }
         });
         return dropped[0];
@@ -255,7 +261,7 @@ public final class PartitionMaintenance implements FlushTarget {
         return how.isEmpty() || replica.stopped() != null
                 ? CompactionBacklog.NONE
                 : replica.log()
-                        .dirtiness(how.get(), replica.nowMs(), replica.tiered().compactableEnd());
+                        .dirtiness(how.get(), deletionMs(), replica.tiered().compactableEnd());
     }
 
     /** Whether a compaction is due, and the disk has space for it. Takes no lock. */
@@ -271,7 +277,10 @@ public final class PartitionMaintenance implements FlushTarget {
      * @throws MlogException when the log is offline
      */
     public Optional<CompactionRun> compaction() {
-        Optional<CompactionConfig> how = replica.settings().compaction();
+        long nowMs = replica.nowMs();
+        long deletionMs = replica.context().deletionClock().limit(nowMs);
+        Optional<CompactionConfig> how =
+                replica.settings().compaction().map(config -> delayed(config, nowMs - deletionMs));
         replica.lock();
         try {
             return how.isPresent() && mayChangeLog()
@@ -282,13 +291,26 @@ public final class PartitionMaintenance implements FlushTarget {
                                                     knowsLink()
                                                             ? replica.link().rollbackOffset()
                                                             : 0),
-                                    replica.nowMs(),
+                                    deletionMs,
                                     replica.tiered().compactableEnd(),
                                     replica.allInSync())
                     : Optional.empty();
         } finally {
             replica.unlock();
         }
+    }
+
+    /**
+     * A compaction counts new delete horizons from the time for deletions. If that time lags, they
+     * must lie later by as much, or the tombstones would expire as soon as it catches up.
+     */
+    private static CompactionConfig delayed(CompactionConfig config, long lagMs) {
+        return new CompactionConfig(
+                config.minDirtyRatio(),
+                config.minLagMs(),
+                config.maxLagMs(),
+                Math.min(config.deleteRetentionMs(), Long.MAX_VALUE - lagMs) + lagMs,
+                config.tombstonesNeededFrom());
     }
 
     /** The problem of a log that is served all the same; empty when there is none. */

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.producer.ProducerAccount;
 import io.mlog.core.producer.ProducerAccount.Pressure;
@@ -73,6 +74,7 @@ public final class ProducerBudget {
     private final MemoryBudget memory;
     private final Supplier<MetadataImage> metadata;
     private final long expirationMs;
+    private final DeletionClock deletionClock;
 
     // All guarded by this.
     private final Set<Account> accounts = new LinkedHashSet<>();
@@ -108,14 +110,24 @@ public final class ProducerBudget {
         }
     }
 
+    /** For a clock that needs no confirmation. */
+    public ProducerBudget(
+            MemoryBudget memory, Supplier<MetadataImage> metadata, long expirationMs) {
+        this(memory, metadata, expirationMs, DeletionClock.UNCHECKED);
+    }
+
     /**
      * @param expirationMs how long an idle producer is remembered while there is room
      */
     public ProducerBudget(
-            MemoryBudget memory, Supplier<MetadataImage> metadata, long expirationMs) {
+            MemoryBudget memory,
+            Supplier<MetadataImage> metadata,
+            long expirationMs,
+            DeletionClock deletionClock) {
         this.memory = memory;
         this.metadata = metadata;
         this.expirationMs = expirationMs;
+        this.deletionClock = deletionClock;
     }
 
     /** The empty producer state of a partition. Close its account when the partition is gone. */
@@ -124,7 +136,9 @@ public final class ProducerBudget {
         accounts.add(account);
         groupedBy = null;
         int most = mostInPartition(memory.shareBytes(KIND));
-        return new ProducerStates(most + most / 4, expirationMs, account);
+        ProducerStates states = new ProducerStates(most + most / 4, expirationMs, account);
+        states.expireBy(deletionClock);
+        return states;
     }
 
     /** Evicts producers, on leaders and followers alike, while the broker holds too many. */

@@ -79,6 +79,9 @@ final class Node implements AutoCloseable {
     /** What this leader has asked coordinators; the test answers. */
     final List<CompletableFuture<Void>> questions = new ArrayList<>();
 
+    /** Records expire by no later time than this. */
+    long confirmedMs = Long.MAX_VALUE;
+
     int fetchable;
     long boot;
     Durability durability = Durability.GROUP;
@@ -147,7 +150,8 @@ final class Node implements AutoCloseable {
                                     questions.add(new CompletableFuture<>());
                                     return questions.getLast();
                                 },
-                                tier));
+                                tier,
+                                nowMs -> Math.min(nowMs, confirmedMs)));
         hosted.add(opened);
         return opened;
     }

@@ -11,6 +11,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AwaitMetadata;
+import io.mlog.protocol.DescribeClock;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeQuorum;
 import io.mlog.protocol.FindRaftLeader;
@@ -20,6 +21,7 @@ import io.mlog.services.BrokerService;
 import io.mlog.services.Caller;
 import io.mlog.services.RegisteredBudgets;
 import io.mlog.services.Services;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,16 +30,19 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * FindTopicLeader, FindRaftLeader, DescribeCluster, DescribeQuorum, AwaitMetadata and InitProducer.
+ * FindTopicLeader, FindRaftLeader, DescribeCluster, DescribeQuorum, DescribeClock, AwaitMetadata
+ * and InitProducer.
  */
 final class ClusterHandler {
     private final Services services;
+    private final InstantSource clock;
 
     /** Counting takes milliseconds of an event loop, and an open console asks again and again. */
     private final FromImage<Map<Integer, ReplicaCounts>> replicaCounts =
             new FromImage<>(ReplicaCounts::byBroker);
 
-    ClusterHandler(Services services) {
+    ClusterHandler(Services services, InstantSource clock) {
+        this.clock = clock;
         this.services = services;
     }
 
@@ -46,6 +51,7 @@ final class ClusterHandler {
                 .on(FindRaftLeader.Request.class, (_, call) -> findRaftLeader(call))
                 .on(DescribeCluster.Request.class, (_, call) -> describe(call))
                 .on(DescribeQuorum.Request.class, this::describeQuorum)
+                .on(DescribeClock.Request.class, (_, call) -> describeClock(call))
                 .on(AwaitMetadata.Request.class, this::awaitMetadata)
                 .on(InitProducer.Request.class, (_, call) -> initProducer(call));
     }
@@ -131,6 +137,10 @@ final class ClusterHandler {
                                         member.matchIndex(),
                                         member.silentMs()))
                         .toList());
+    }
+
+    void describeClock(Call call) {
+        call.answer(new DescribeClock.Response(services.broker().brokerId(), clock.millis()));
     }
 
     void awaitMetadata(AwaitMetadata.Request request, Call call) {

@@ -61,7 +61,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new BackupHandler(services).addTo(handlers);
         new SchemaHandler(services.schemas()).addTo(handlers);
         new TopicHandler(services).addTo(handlers);
-        new ClusterHandler(services).addTo(handlers);
+        new ClusterHandler(services, clock).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);
         new GroupHandler(services).addTo(handlers);
         new ShareRequests(services, limits, workers, memory).addTo(handlers);

@@ -46,6 +46,7 @@ import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeBalance;
+import io.mlog.protocol.DescribeClock;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeDeliveries;
@@ -281,6 +282,8 @@ final class RpcAccess {
             case CallSchemaRegistry.Request _ -> {}
             // What any client needs to begin.
             case Authenticate.Request _, FindRaftLeader.Request _ -> {}
+            // The time is no secret, and a denial would delay the deletions of other brokers.
+            case DescribeClock.Request _ -> {}
         }
     }
 

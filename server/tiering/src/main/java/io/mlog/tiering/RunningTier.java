@@ -22,6 +22,7 @@ import io.mlog.tiering.write.StoredRecords;
 import io.mlog.tiering.write.UploadSchedule;
 import io.mlog.tiering.write.Uploader;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -104,6 +105,7 @@ final class RunningTier {
                                 threads.timer(),
                                 threads.uploads(),
                                 context.clock(),
+                                context.deletionClock(),
                                 context.random(),
                                 settings.uploadBytesPerSecond(),
                                 settings.producerExpirationMs()));
@@ -116,7 +118,9 @@ final class RunningTier {
                         objects,
                         log,
                         threads.collection(),
-                        context.clock(),
+                        () ->
+                                Instant.ofEpochMilli(
+                                        context.deletionClock().limit(context.clock().millis())),
                         threads.timer()::nowMs,
                         settings.deleteDelayMs());
     }

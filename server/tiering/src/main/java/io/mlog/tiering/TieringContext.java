@@ -1,5 +1,6 @@
 package io.mlog.tiering;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Timer;
@@ -26,10 +27,11 @@ public record TieringContext(
         TransferBuffers buffers,
         MemoryBudget memory,
         InstantSource clock,
+        DeletionClock deletionClock,
         RandomGenerator random,
         BackupCipher cipher) {
 
-    /** Of a broker without a cluster key. */
+    /** Of a broker without a cluster key, whose clock needs no confirmation. */
     public TieringContext(
             RemoteObjects.Opener store,
             HostedPartitions hosted,
@@ -49,6 +51,7 @@ public record TieringContext(
                 buffers,
                 memory,
                 clock,
+                DeletionClock.UNCHECKED,
                 random,
                 BackupCipher.NONE);
     }

@@ -52,6 +52,7 @@ import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.storage.segment.LogConfig;
+import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.objects.Keys;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
@@ -112,6 +113,9 @@ final class TieredPartition implements MetadataLog {
 
     /** How far the wall clock of uploads is ahead. */
     long clockErrorMs;
+
+    /** Whether other brokers limit the time for deletions to the correct one. */
+    boolean outvoted;
 
     boolean holdsDownloads;
     Runnable afterApply = () -> {};
@@ -253,7 +257,9 @@ final class TieredPartition implements MetadataLog {
                 new TransferBuffers(() -> ByteBuffer.allocate(10_000)),
                 memory,
                 () -> timer.instant().plusMillis(clockErrorMs),
-                new Random(2));
+                nowMs -> outvoted ? Math.min(nowMs, timer.millis()) : nowMs,
+                new Random(2),
+                BackupCipher.NONE);
     }
 
     /** Appends one batch with one record of that size, and returns the bytes of the batch. */

@@ -63,6 +63,22 @@ class WrongClockTest {
         assertThat(log.objects(".data")).isEmpty();
     }
 
+    @Test
+    void aFastClockThatIsOutvotedExpiresNoRemoteRecordEarly() throws IOException {
+        TieredPartition log = new TieredPartition(CONFIGS);
+        log.outvoted = true;
+        append(log, log.timer.millis());
+        log.pass(UPLOAD_MS);
+
+        log.clockErrorMs = ERROR_MS;
+        append(log, log.timer.millis());
+        log.pass(RETENTION_MS - 2 * UPLOAD_MS);
+        assertThat(log.remote()).extracting("start", "end").containsExactly(0L, 2L);
+
+        log.pass(5 * UPLOAD_MS);
+        assertThat(log.remote().start()).isEqualTo(2);
+    }
+
     private static void append(TieredPartition log, long timestampMs) {
         RecordBatchBuilder builder = new RecordBatchBuilder(1024, 1024);
         builder.reset(Codec.NONE);

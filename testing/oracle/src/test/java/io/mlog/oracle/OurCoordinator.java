@@ -2,6 +2,7 @@ package io.mlog.oracle;
 
 import static io.mlog.core.transaction.TransactionVersion.V2;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.transaction.Step;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionMachine;
@@ -54,7 +55,8 @@ final class OurCoordinator {
                             .map(Transaction::id)
                             .forEach(id -> ask(event, () -> machine.abort(id, nowMs)));
             case Event.Expire() ->
-                    machine.expire(nowMs, Integer.MAX_VALUE).forEach(write -> follow(event, write));
+                    machine.expire(nowMs, DeletionClock.UNCHECKED, Integer.MAX_VALUE)
+                            .forEach(write -> follow(event, write));
             case Event.Load() -> {
                 log.forEach(record -> machine.load(record.id(), record.transaction().orElse(null)));
                 prepared().forEach(transaction -> onPrepared(transaction, nowMs));

@@ -12,6 +12,7 @@ import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -161,6 +162,7 @@ final class BrokerLife {
                         memory,
                         new OrderedTimer(lifetime),
                         machine.clock(),
+                        DeletionClock.UNCHECKED,
                         new ProducerIds(seat)::next,
                         markers,
                         new SimulatedPeers(machine.id(), lifetime, machines));

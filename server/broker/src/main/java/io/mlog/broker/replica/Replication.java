@@ -15,7 +15,6 @@ import io.mlog.services.Feature;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.services.ReplicaService;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.random.RandomGenerator;
 
 /**
@@ -65,7 +64,7 @@ public final class Replication implements Feature {
                         broker.hosted(),
                         broker.log()::image,
                         broker.timer(),
-                        Clock.systemUTC(),
+                        broker.clock(),
                         replication.batchSize(),
                         random,
                         broker.fatal());

@@ -167,7 +167,7 @@ final class Needs {
 
     static final List<Row> JSON =
             each(
-                    row("Authenticate DescribeCluster FindRaftLeader"),
+                    row("Authenticate DescribeCluster DescribeClock FindRaftLeader"),
                     row("CallSchemaRegistry").as("(see Schema registry)"),
                     row("Produce ProduceBatch EncodeValues", "WRITE TOPIC"),
                     row("InitProducer", "IDEMPOTENT_WRITE CLUSTER"),

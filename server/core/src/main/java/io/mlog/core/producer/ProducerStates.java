@@ -1,5 +1,6 @@
 package io.mlog.core.producer;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.model.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class ProducerStates {
     private final long expirationMs;
     private final ProducerAccount account;
     private ProducerTable producers = new ProducerTable();
+    private DeletionClock deletionClock = DeletionClock.UNCHECKED;
     private long reportedBytes;
     private boolean inSync;
 
@@ -75,6 +77,11 @@ public final class ProducerStates {
         this.limit = limit;
         this.expirationMs = expirationMs;
         this.account = account;
+    }
+
+    /** Limits the time for the expiration. Evictions for lack of memory do not wait for it. */
+    public void expireBy(DeletionClock clock) {
+        deletionClock = clock;
     }
 
     public ProducerAccount account() {
@@ -137,7 +144,9 @@ public final class ProducerStates {
     }
 
     private boolean isExpired(ProducerEntry entry, long nowMs) {
-        return nowMs - entry.lastAppendMs > expirationMs && !entry.isInTransaction();
+        return nowMs - entry.lastAppendMs > expirationMs
+                && !entry.isInTransaction()
+                && deletionClock.limit(nowMs) - entry.lastAppendMs > expirationMs;
     }
 
     /** Judges a batch without sequences of its own, as the group coordinator writes them. */
@@ -374,7 +383,7 @@ public final class ProducerStates {
      * appends needs this call.
      */
     public void expire(long nowMs) {
-        producers.evictIdle(nowMs - expirationMs, 0);
+        producers.evictIdle(deletionClock.limit(nowMs) - expirationMs, 0);
         if (size() > MOST_IDLE) {
             producers.evictIdle(nowMs - RETRY_WINDOW_MS, MOST_IDLE);
         }

@@ -2,6 +2,7 @@ package io.mlog.core.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
@@ -204,10 +205,10 @@ public final class TransactionMachine {
      * Tombstones for at most so many ids, the longest idle first: those that have expired and,
      * while memory is short, those that have been idle for the producers' retry window.
      */
-    public List<Step.Write> expire(long nowMs, int most) {
+    public List<Step.Write> expire(long nowMs, DeletionClock clock, int most) {
         List<Step.Write> tombstones = new ArrayList<>();
         table.visitIdle(
-                nowMs - limits.idExpirationMs(),
+                clock.limit(nowMs) - limits.idExpirationMs(),
                 idle -> tombstones.size() < most && tombstones.add(bury(idle)));
         table.visitIdle(
                 nowMs - ProducerStates.RETRY_WINDOW_MS,

@@ -33,6 +33,19 @@ class ProducerStatesTest {
     }
 
     @Test
+    void aProducerExpiresByTheConfirmedTime() {
+        append(0, 0, 1, 100);
+        states.expireBy(_ -> 1000 + DAY_MS);
+
+        states.appended(PRODUCER + 1, (short) 0, 0, 1, 101, 9 * DAY_MS);
+        assertThat(states.check(PRODUCER, (short) 0, 0, 1, 9 * DAY_MS))
+                .isEqualTo(new Duplicate(100, 100));
+
+        states.expireBy(_ -> 1001 + DAY_MS);
+        assertThat(states.knows(PRODUCER, 9 * DAY_MS)).isFalse();
+    }
+
+    @Test
     void anUnknownProducerMayStartAnywhere() {
         assertThat(check(4, 99, 3)).isEqualTo(new Accept());
     }

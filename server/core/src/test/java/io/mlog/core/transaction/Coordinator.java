@@ -2,6 +2,7 @@ package io.mlog.core.transaction;
 
 import static io.mlog.core.transaction.TransactionVersion.V2;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.function.Supplier;
@@ -87,7 +88,9 @@ final class Coordinator {
     }
 
     List<String> expire(int most) {
-        return machine.expire(nowMs, most).stream().map(Step.Write::id).toList();
+        return machine.expire(nowMs, DeletionClock.UNCHECKED, most).stream()
+                .map(Step.Write::id)
+                .toList();
     }
 
     /** Commits the step's record, if it has one, and tells the step in short. */

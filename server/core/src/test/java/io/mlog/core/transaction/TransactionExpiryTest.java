@@ -6,6 +6,7 @@ import static io.mlog.core.transaction.TransactionVersion.V2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
@@ -38,8 +39,9 @@ final class TransactionExpiryTest {
     })
     void onlyAnIdleIdExpiresAndNotBeforeItsTime(TransactionState state, int tombstones) {
         TransactionMachine machine = Coordinator.in(state, 5).machine;
-        assertThat(machine.expire(WEEK_MS - 1, 10)).isEmpty();
-        assertThat(machine.expire(WEEK_MS, 10)).hasSize(tombstones);
+        assertThat(machine.expire(WEEK_MS - 1, DeletionClock.UNCHECKED, 10)).isEmpty();
+        assertThat(machine.expire(WEEK_MS, _ -> WEEK_MS - 1, 10)).isEmpty();
+        assertThat(machine.expire(WEEK_MS, DeletionClock.UNCHECKED, 10)).hasSize(tombstones);
     }
 
     /** KAFKA-14880. */

@@ -58,7 +58,9 @@ public final class ConsumerGroups implements Feature {
                                         broker.workers(),
                                         this::create,
                                         shares.get(),
-                                        broker.memory()),
+                                        broker.memory(),
+                                        broker.clock(),
+                                        broker.clock()::limit),
                         broker.workers().coalescing("mlog-groups", OnFailure.STOP_BROKER),
                         broker.fatal());
         service =

@@ -23,7 +23,6 @@ import io.mlog.tiering.read.RemoteReader;
 import io.mlog.tiering.write.Uploader;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -87,7 +86,8 @@ public final class BrokerTiering {
                                                 - config.storage().diskReserveBytes()),
                 new TransferBuffers(() -> ByteBuffer.allocateDirect(TransferBuffers.BYTES)),
                 broker.memory(),
-                InstantSource.system(),
+                broker.clock(),
+                broker.clock(),
                 new Random(new SecureRandom().nextLong()),
                 ClusterKeyCipher.of(config));
     }

@@ -11,7 +11,6 @@ import io.mlog.services.FindingReport;
 import io.mlog.services.ProducerIdentity;
 import io.mlog.services.ScheduledTimer;
 import io.mlog.services.TransactionService;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -40,7 +39,8 @@ public final class BrokerTransactions implements Feature {
                         config.transactions(),
                         broker.memory(),
                         timer,
-                        InstantSource.system(),
+                        broker.clock(),
+                        broker.clock(),
                         producerIds,
                         new MarkerWriter(broker.hosted(), groups::complete),
                         new KafkaTransactionPeers(broker.client()));

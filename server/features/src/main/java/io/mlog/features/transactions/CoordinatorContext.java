@@ -1,5 +1,6 @@
 package io.mlog.features.transactions;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.ProducerIdentity;
@@ -20,6 +21,7 @@ public record CoordinatorContext(
         MemoryBudget memory,
         Timer timer,
         InstantSource clock,
+        DeletionClock deletionClock,
         Supplier<CompletableFuture<ProducerIdentity>> producerIds,
         MarkerWriter markers,
         TransactionPeers peers) {

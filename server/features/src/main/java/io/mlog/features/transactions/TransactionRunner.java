@@ -150,7 +150,7 @@ final class TransactionRunner implements PartitionLoad.Target {
             }
         });
         List.copyOf(deliveries.keySet()).forEach(this::complete);
-        machine.expire(nowMs(), MOST_EXPIRED_AT_ONCE)
+        machine.expire(nowMs(), context.deletionClock(), MOST_EXPIRED_AT_ONCE)
                 .forEach(tombstone -> append(tombstone, () -> {}));
     }
 

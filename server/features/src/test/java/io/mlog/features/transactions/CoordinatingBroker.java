@@ -1,6 +1,7 @@
 package io.mlog.features.transactions;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -88,6 +89,7 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
                         memory,
                         time,
                         () -> time.instant().plusMillis(clockAheadMs),
+                        DeletionClock.UNCHECKED,
                         () ->
                                 CompletableFuture.completedFuture(
                                         new ProducerIdentity(nextProducerId++, (short) 0)),

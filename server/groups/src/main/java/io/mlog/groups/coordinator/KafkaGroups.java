@@ -8,6 +8,7 @@ import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.TopicCreation;
 import io.mlog.groups.api.ParsedRequest;
+import io.mlog.groups.embed.CoordinatorTime;
 import io.mlog.groups.embed.EmbeddedCoordinator;
 import io.mlog.groups.embed.LazyShareStorage;
 import io.mlog.groups.embed.ShareStorage;
@@ -31,12 +32,14 @@ import io.mlog.services.TopicLoads;
 import io.mlog.services.Workers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -78,6 +81,7 @@ public final class KafkaGroups implements GroupCoordination {
             ShareStorage storage,
             MemoryBudget budget,
             Time time,
+            LongUnaryOperator deletionTime,
             Timer timer,
             Duration giveUp) {
         this.giveUp = giveUp;
@@ -100,6 +104,7 @@ public final class KafkaGroups implements GroupCoordination {
                         states,
                         lazy,
                         time,
+                        deletionTime,
                         timer);
         GroupCoordinator service = coordinator.requests();
         GroupAdmission admission =
@@ -147,6 +152,7 @@ public final class KafkaGroups implements GroupCoordination {
      * coordinates no group before {@link #becomeLeader} is called.
      *
      * @param creation of what Kafka Streams applications need
+     * @param deletionTime turns the time of {@code clock} into the time by which offsets expire
      */
     public static GroupCoordination start(
             GroupsConfig config,
@@ -155,7 +161,9 @@ public final class KafkaGroups implements GroupCoordination {
             Workers workers,
             TopicCreation creation,
             ShareStorage shares,
-            MemoryBudget budget) {
+            MemoryBudget budget,
+            InstantSource clock,
+            LongUnaryOperator deletionTime) {
         return new KafkaGroups(
                 config,
                 logs,
@@ -164,7 +172,8 @@ public final class KafkaGroups implements GroupCoordination {
                 creation,
                 shares,
                 budget,
-                Time.SYSTEM,
+                new CoordinatorTime(clock),
+                deletionTime,
                 new SystemTimerReaper("group-timer", new SystemTimer("group")),
                 GIVE_UP);
     }

@@ -3,6 +3,9 @@ package io.mlog.groups.embed;
 import io.mlog.groups.GroupsConfig;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
@@ -16,8 +19,20 @@ final class CoordinatorSettings {
 
     private CoordinatorSettings() {}
 
-    static GroupCoordinatorConfig of(GroupsConfig config) {
-        return GroupCoordinatorConfig.fromProps(values(config));
+    /**
+     * Kafka's coordinator dates and expires offsets by one clock, but reads the retention time for
+     * each offset that it checks. So that time grows by the lag of the time for deletions.
+     */
+    static GroupCoordinatorConfig of(
+            GroupsConfig config, Time time, LongUnaryOperator deletionTime) {
+        return new GroupCoordinatorConfig(
+                new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, values(config))) {
+            @Override
+            public long offsetsRetentionMs() {
+                long nowMs = time.milliseconds();
+                return super.offsetsRetentionMs() + nowMs - deletionTime.applyAsLong(nowMs);
+            }
+        };
     }
 
     /** By Kafka's names; what is not in it has Kafka's default. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
@@ -78,6 +79,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
             Persister shareStates,
             PartitionMetadataClient endOffsets,
             Time time,
+            LongUnaryOperator deletionTime,
             Timer timer) {
         this.memory = memory;
         writeTimeoutMs = config.writeTimeoutMs();
@@ -94,7 +96,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                         (partition, epoch) -> requests().onElection(partition, epoch),
                         (partition, epoch) -> requests().onResignation(partition, epoch));
         deletion = new UnloadedDeletion(logs, loader, memory, time);
-        GroupCoordinatorConfig settings = CoordinatorSettings.of(config);
+        GroupCoordinatorConfig settings = CoordinatorSettings.of(config, time, deletionTime);
         configs = new GroupConfigManager(settings, CoordinatorSettings.share());
         service =
                 new GroupCoordinatorService.Builder(NO_NODE_ID, settings)

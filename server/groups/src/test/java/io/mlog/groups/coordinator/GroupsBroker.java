@@ -54,6 +54,9 @@ final class GroupsBroker implements AutoCloseable {
     private long topicsVersion;
     private boolean linked;
 
+    /** Offsets expire by no later time than this. */
+    volatile long confirmedMs = Long.MAX_VALUE;
+
     /** A broker that leads nothing yet. */
     GroupsBroker(MemoryLogs logs, GroupsConfig config) {
         this(logs, config, new MemoryBudget(MemoryBudget.forHeap(256 << 20)));
@@ -72,6 +75,7 @@ final class GroupsBroker implements AutoCloseable {
                         shares,
                         budget,
                         time,
+                        nowMs -> Math.min(nowMs, confirmedMs),
                         time,
                         GIVE_UP);
     }

@@ -14,6 +14,23 @@ class OffsetExpiryTest {
             new GroupsConfig(6000, 1_800_000, 0, 3000, 45_000, 1000, 1000, 4096, 1, 5000, 2);
 
     @Test
+    void offsetsExpireByTheConfirmedTime() {
+        String younger = "billing";
+        String older = GroupsBroker.groupOf(OffsetsTopic.partitionFor(younger));
+        try (GroupsBroker broker = GroupsBroker.leading(ONE_MINUTE)) {
+            await(broker.commit(older, "orders", 0, 7));
+            broker.time.advance(TimeUnit.MINUTES.toMillis(2));
+            await(broker.commit(younger, "orders", 0, 7));
+            broker.confirmedMs = broker.time.milliseconds();
+
+            broker.time.advance(TimeUnit.MINUTES.toMillis(9));
+
+            ShareMember.until(() -> broker.committed(older, "orders", 0) < 0);
+            assertThat(broker.committed(younger, "orders", 0)).isEqualTo(7);
+        }
+    }
+
+    @Test
     void theProgressOfAReplayOutlastsTheRetentionButNotItsTopic() {
         String replay = ReplayGroups.of("workers");
         String neighbor = GroupsBroker.groupOf(OffsetsTopic.partitionFor(replay));

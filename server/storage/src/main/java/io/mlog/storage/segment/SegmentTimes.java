@@ -23,6 +23,9 @@ final class SegmentTimes {
      */
     private static final long FIRST_CREDIBLE_MS = 946_684_800_000L;
 
+    /** Clocks that differ by no more than this count as correct. */
+    private static final long CLOCK_SKEW_MS = 5 * 60_000;
+
     private volatile long firstAppendMs = NONE;
     private volatile long lastAppendMs;
     private volatile long firstRecordMs = NONE;
@@ -48,6 +51,7 @@ final class SegmentTimes {
             firstAppendMs = nowMs;
         }
         lastAppendMs = nowMs;
+        aheadSinceMs = NONE;
     }
 
     /** Time of the first append of segments that were written anew as this one. */
@@ -79,6 +83,9 @@ final class SegmentTimes {
                 maxTimestamp < FIRST_CREDIBLE_MS
                         ? lastAppendMs
                         : Math.min(maxTimestamp, lastAppendMs);
+        if (maxTimestamp > lastAppendMs + CLOCK_SKEW_MS && maxTimestamp <= nowMs) {
+            newestMs = maxTimestamp; // The time of the append may come from a slow clock.
+        }
         if (newestMs <= nowMs) {
             aheadSinceMs = NONE;
             return nowMs - newestMs;

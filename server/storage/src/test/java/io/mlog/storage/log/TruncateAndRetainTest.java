@@ -292,6 +292,18 @@ class TruncateAndRetainTest {
         }
     }
 
+    @Test
+    void recordsThatASlowClockHasAppendedAreAsOldAsTheirTimestamps() throws IOException {
+        try (Disk disk = Disk.small()) {
+            long now = 1_700_000_000_000L;
+            disk.log.append(Batches.batch(now, Disk.value(0)), 0, now - 900_000);
+            RetentionLimits limits = new RetentionLimits(5_000, -1, 1);
+
+            assertThat(disk.log.deleteExpired(limits, now + 5_000, 0)).isZero();
+            assertThat(disk.log.deleteExpired(limits, now + 5_001, 0)).isEqualTo(1);
+        }
+    }
+
     /** Timestamps in seconds, or none at all. */
     @Test
     void recordsFromBeforeTheYear2000AreAsOldAsTheirAppend() throws IOException {

@@ -89,6 +89,7 @@ final class Upload {
                         base(),
                         context.producerExpirationMs(),
                         context.clock());
+        draft.producers().expireBy(context.deletionClock());
         if (task.step == Step.UPLOAD) {
             uploadNext(draft);
         } else if (task.step == Step.REWRITE) {
@@ -99,9 +100,9 @@ final class Upload {
             draft.startAt(local.start());
         }
         long localBytes = task.policy.topic().retentionBytes() < 0 ? 0 : bytesFrom(draft.end());
-        long nowMs = context.clock().millis();
+        long deletionMs = context.deletionClock().limit(context.clock().millis());
         draft.expire((oldest, start, remoteBytes) ->
-                expires(oldest, start, remoteBytes + localBytes, nowMs));
+                expires(oldest, start, remoteBytes + localBytes, deletionMs));
         boolean changed =
                 draft.isChanged() || !continues() || !draft.oldest().equals(task.remote.oldest());
         return changed ? Optional.of(draft.write()) : Optional.empty();

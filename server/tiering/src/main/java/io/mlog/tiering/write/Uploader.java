@@ -1,5 +1,6 @@
 package io.mlog.tiering.write;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
@@ -73,6 +74,7 @@ public final class Uploader {
             Timer timer,
             Executor workers,
             InstantSource clock,
+            DeletionClock deletionClock,
             RandomGenerator random,
             long bytesPerSecond,
             long producerExpirationMs) {}
@@ -126,7 +128,8 @@ public final class Uploader {
         if (limit == UploadSchedule.HELD || limit < local.cleanedOffset()) {
             return null; // The backup keeps its state until the records that replace it may follow.
         }
-        long outlivedEnd = tenure.outlivedEnd(policy, remote, nowMs, wallMs);
+        long deletionMs = context.deletionClock.limit(wallMs);
+        long outlivedEnd = tenure.outlivedEnd(policy, remote, nowMs, deletionMs);
         if (outlivedEnd > remote.start()) {
             delete(tenure, remote, outlivedEnd, policy.retentionReason(true));
             return null;
@@ -137,7 +140,7 @@ public final class Uploader {
                 && release(tenure, remote)) {
             return null;
         }
-        Step step = TierPlan.next(policy, remote, local, rewrite, wallMs);
+        Step step = TierPlan.next(policy, remote, local, rewrite, deletionMs);
         if (step != Step.DELETE_ALL && tenure.partition.tiered().needsRewrite()) {
             step = TierPlan.nextOfRepair(remote, local, rewrite);
         } else if (step == Step.WAIT
@@ -154,7 +157,7 @@ public final class Uploader {
                     tenure,
                     remote,
                     TierPlan.firstWaiting(remote, local.start()),
-                    policy.retentionReason(TierPlan.isAllOverAge(policy, remote, wallMs)));
+                    policy.retentionReason(TierPlan.isAllOverAge(policy, remote, deletionMs)));
             return null;
         }
         int sequence = remote.version().sequence() + 1;

@@ -1,0 +1,24 @@
+package io.mlog.protocol;
+
+/**
+ * Returns the time on the broker's system clock. Brokers compare their clocks before they delete
+ * data by its age.
+ */
+public final class DescribeClock {
+    private DescribeClock() {}
+
+    /** The request; it has no fields. */
+    public record Request() implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The reading.
+     *
+     * @param timeMs in ms since the epoch
+     */
+    public record Response(int brokerId, long timeMs) implements RpcResponse {}
+}

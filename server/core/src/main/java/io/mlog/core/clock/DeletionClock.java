@@ -1,0 +1,16 @@
+package io.mlog.core.clock;
+
+/**
+ * Limits the time by which data expires to what {@link ClockAgreement} has confirmed. Any thread;
+ * does not block.
+ */
+public interface DeletionClock {
+    /** Trusts the caller's clock. */
+    DeletionClock UNCHECKED = nowMs -> nowMs;
+
+    /**
+     * The time for deletions by age, which is at most {@code nowMs}. It can be far in the past, so
+     * never date anything with it: that data would expire early.
+     */
+    long limit(long nowMs);
+}

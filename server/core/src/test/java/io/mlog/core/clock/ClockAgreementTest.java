@@ -1,0 +1,156 @@
+package io.mlog.core.clock;
+
+import static io.mlog.core.clock.ClockAgreement.JUMP_DELAY_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.clock.ClockAgreement.Status;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClockAgreementTest {
+    private static final long BOOT_MS = 1_800_000_000_000L;
+    private static final long MINUTE_MS = 60_000;
+    private static final long YEAR_MS = 365 * 86_400_000L;
+
+    private long uptimeMs = 1000;
+    private long errorMs;
+    private ClockAgreement agreement = ClockAgreement.start(wallMs(), uptimeMs);
+
+    /** All times are errors in minutes. The last column is empty if there is no finding. */
+    @ParameterizedTest
+    @CsvSource({
+        // own, peers, silent, deletion, dating, ahead, outvoted
+        "   0, 0 0,          0,    0,   0,    0,",
+        "   5, 0 0,          0,    5,   5,    0,",
+        "   6, 0 0,          0,    0,   5,    6, true",
+        " 900, 0 0,          0,    0,   5,  900, true",
+        "-900, 0 0,          0, -900,  -5, -900, true",
+        "   0, 0 900,        0,    0,   0,    0,",
+        "   0, 0 -900,       0,    0,   0,    0,",
+        " 900, 0 900,        0,  900, 900,    0,",
+        " 900, 0 400,        0,  400, 405,  500, true",
+        " 900, 0,            0,    0, 900,  900, false",
+        "   0, 900,          0,    0,   0, -900, false",
+        " 900, 0,            1,    0, 900,  900, false",
+        " 900, 900 0 0,      0,    0, 900,  900, false",
+        "   0, 0 0 -900,     0,    0,   0,    0,",
+        " 900, 900 0 0 0,    0,    0,   5,  900, true",
+        " 900, 900 0,        2,    0, 900,  900, false",
+        "   0, 0,            3,    0,   0,    0,"
+    })
+    void deletionsUseTheTimeThatAMajorityHasReached(
+            long own,
+            String peers,
+            int silent,
+            long deletion,
+            long dating,
+            long ahead,
+            @Nullable Boolean outvoted) {
+        tick(
+                Stream.of(peers.split(" "))
+                        .map(minutes -> BOOT_MS + Long.parseLong(minutes) * MINUTE_MS)
+                        .toList(),
+                silent);
+
+        // Neither the jump nor the passing time needs another tick.
+        errorMs = own * MINUTE_MS;
+        uptimeMs += 2 * JUMP_DELAY_MS;
+
+        assertThat(deletionMs()).isEqualTo(trueMs() + deletion * MINUTE_MS);
+        assertThat(agreement.datingMs(wallMs(), uptimeMs)).isEqualTo(trueMs() + dating * MINUTE_MS);
+        assertThat(status())
+                .isEqualTo(
+                        outvoted == null
+                                ? new Status.Agreed()
+                                : new Status.Skewed(ahead * MINUTE_MS, outvoted));
+    }
+
+    @Test
+    void aBrokerThatHasHeardNoPeerNeverConfirmsItsOwnTime() {
+        tick(List.of(), 2);
+        uptimeMs += 2 * JUMP_DELAY_MS;
+        tick(List.of(), 2);
+
+        assertThat(deletionMs()).isZero();
+        assertThat(agreement.datingMs(wallMs(), uptimeMs)).isEqualTo(wallMs());
+        assertThat(status()).isEqualTo(new Status.Unknown());
+    }
+
+    @Test
+    void aSingleBrokerAcceptsAJumpAfterTheDelay() {
+        passAlone(0);
+        errorMs = YEAR_MS;
+        assertThat(deletionMs()).isEqualTo(trueMs());
+
+        passAlone(0);
+        passAlone(JUMP_DELAY_MS - 1);
+        assertThat(deletionMs()).isEqualTo(trueMs());
+        assertThat(status()).isEqualTo(new Status.Jumped(YEAR_MS, 1));
+
+        passAlone(1);
+        assertThat(deletionMs()).isEqualTo(wallMs());
+        assertThat(status()).isEqualTo(new Status.Agreed());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1"})
+    void everyJumpWaitsForTheWholeDelay(int yearsInBetween) {
+        errorMs = YEAR_MS;
+        passAlone(0);
+        errorMs = yearsInBetween * YEAR_MS;
+        passAlone(JUMP_DELAY_MS - 1);
+
+        errorMs += YEAR_MS;
+        passAlone(0);
+        passAlone(JUMP_DELAY_MS - 1);
+
+        assertThat(deletionMs()).isEqualTo(trueMs());
+    }
+
+    @Test
+    void aSingleBrokerFollowsSmallStepsAndStepsBackAtOnce() {
+        for (long stepMs : List.of(5 * MINUTE_MS, 5 * MINUTE_MS, -YEAR_MS)) {
+            errorMs += stepMs;
+            passAlone(1000);
+            assertThat(deletionMs()).isEqualTo(wallMs());
+            assertThat(status()).isEqualTo(new Status.Agreed());
+        }
+    }
+
+    @Test
+    void aSilentNewcomerDoesNotPauseASingleBroker() {
+        passAlone(0);
+        tick(List.of(), 1);
+
+        assertThat(deletionMs()).isEqualTo(wallMs());
+    }
+
+    private void passAlone(long ms) {
+        uptimeMs += ms;
+        tick(List.of(), 0);
+    }
+
+    private void tick(List<Long> offsetsMs, int silent) {
+        agreement = agreement.next(wallMs(), uptimeMs, offsetsMs, silent);
+    }
+
+    private long deletionMs() {
+        return agreement.deletionMs(wallMs(), uptimeMs);
+    }
+
+    private Status status() {
+        return agreement.status(wallMs(), uptimeMs);
+    }
+
+    private long trueMs() {
+        return BOOT_MS + uptimeMs;
+    }
+
+    private long wallMs() {
+        return trueMs() + errorMs;
+    }
+}

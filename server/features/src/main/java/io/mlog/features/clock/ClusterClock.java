@@ -1,0 +1,245 @@
+package io.mlog.features.clock;
+
+import io.mlog.core.clock.ClockAgreement;
+import io.mlog.core.clock.ClockAgreement.Status;
+import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.client.BrokerClient;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.FindingCause;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeClock;
+import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
+import io.mlog.services.FindingReport.Level;
+import io.mlog.services.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the clocks of the other brokers, and applies the {@link ClockAgreement}. As an {@link
+ * InstantSource} it dates what expires later, and as a {@link DeletionClock} it decides what has
+ * expired. Guarded by its monitor; reading the time takes no lock.
+ */
+public final class ClusterClock implements Feature, InstantSource, DeletionClock {
+    /** How often {@link #tick} is called. */
+    public static final long TICK_MS = 1000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
+
+    /** How often a peer is asked while the own clock agrees. */
+    private static final long REFRESH_MS = 10_000;
+
+    private static final int TIMEOUT_MS = 5000;
+    private static final long PAUSE_WARNING_MS = 60_000;
+
+    private final int brokerId;
+    private final String nodeId;
+    private final Supplier<MetadataImage> metadata;
+    private final BrokerClient client;
+    private final InstantSource wall;
+    private final Timer timer;
+    private final Map<Integer, Reading> readings = new HashMap<>();
+
+    /** The incarnations of brokers that are too old to report their clocks. */
+    private final Map<Integer, Long> tooOld = new HashMap<>();
+
+    private final Set<Integer> pending = new HashSet<>();
+    private long lastKnownMs;
+    private boolean warned;
+    private volatile ClockAgreement agreement;
+
+    private record Reading(long bootEpoch, long wallMs, long uptimeMs) {
+        long offsetMs() {
+            return wallMs - uptimeMs;
+        }
+    }
+
+    /** Sends nothing before the first {@link #tick}. */
+    public ClusterClock(
+            int brokerId,
+            String nodeId,
+            Supplier<MetadataImage> metadata,
+            BrokerClient client,
+            InstantSource wall,
+            Timer timer) {
+        this.brokerId = brokerId;
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.client = client;
+        this.wall = wall;
+        this.timer = timer;
+        this.lastKnownMs = timer.nowMs();
+        this.agreement = ClockAgreement.start(wall.millis(), lastKnownMs);
+        decide();
+    }
+
+    @Override
+    public long limit(long nowMs) {
+        return Math.min(nowMs, agreement.deletionMs(wall.millis(), timer.nowMs()));
+    }
+
+    @Override
+    public long millis() {
+        return agreement.datingMs(wall.millis(), timer.nowMs());
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.ofEpochMilli(millis());
+    }
+
+    /** Checks the own clock, and asks the peers whose readings are due. */
+    public synchronized void tick() {
+        decide();
+        Status status = status();
+        if (!(status instanceof Status.Unknown)) {
+            lastKnownMs = timer.nowMs();
+        }
+        Optional<String> problem = problem(status);
+        if (problem.isPresent() != warned) {
+            warned = problem.isPresent();
+            problem.ifPresentOrElse(
+                    sentence -> LOG.warn("{}", sentence),
+                    () -> LOG.info("deletions by age use this broker's clock again"));
+        }
+        for (BrokerImage peer : peers()) {
+            if (isDue(peer, status) && pending.add(peer.id())) {
+                var _ =
+                        client.call(peer.rpcAddress(), new DescribeClock.Request(), TIMEOUT_MS)
+                                .whenComplete(
+                                        (response, failure) -> responded(peer, response, failure));
+            }
+        }
+    }
+
+    private boolean isDue(BrokerImage peer, Status status) {
+        if (peer.fenced() || Long.valueOf(peer.bootEpoch()).equals(tooOld.get(peer.id()))) {
+            return false;
+        }
+        Reading last = readings.get(peer.id());
+        return last == null
+                || last.bootEpoch != peer.bootEpoch()
+                || timer.nowMs() - last.uptimeMs >= REFRESH_MS
+                || !(status instanceof Status.Agreed);
+    }
+
+    private synchronized void responded(
+            BrokerImage peer,
+            DescribeClock.@Nullable Response response,
+            @Nullable Throwable failure) {
+        pending.remove(peer.id());
+        if (response != null && response.brokerId() == peer.id()) {
+            tooOld.remove(peer.id());
+            readings.put(
+                    peer.id(), new Reading(peer.bootEpoch(), response.timeMs(), timer.nowMs()));
+        } else if (failure != null
+                && MlogException.causeOf(failure) instanceof MlogException error
+                && error.code() == ErrorCode.UNKNOWN_TYPE) {
+            readings.remove(peer.id());
+            tooOld.put(peer.id(), peer.bootEpoch());
+        }
+        decide();
+    }
+
+    private void decide() {
+        List<Integer> peers = peers().stream().map(BrokerImage::id).toList();
+        readings.keySet().retainAll(peers);
+        tooOld.keySet().retainAll(peers);
+        agreement =
+                agreement.next(
+                        wall.millis(),
+                        timer.nowMs(),
+                        readings.values().stream().map(Reading::offsetMs).toList(),
+                        peers.size() - readings.size() - tooOld.size());
+    }
+
+    @Override
+    public synchronized void report(FindingReport report) {
+        Status status = status();
+        FindingCause cause =
+                status instanceof Status.Unknown
+                        ? FindingCause.RETENTION_PAUSED
+                        : FindingCause.CLOCK_SKEW;
+        problem(status).ifPresent(sentence -> report.broker(Level.WARNING, cause, sentence));
+        if (readings.isEmpty() && !tooOld.isEmpty()) {
+            report.notChecked(
+                    "The clock of %s was not checked, because the other brokers are too old to report theirs."
+                            .formatted(nodeId));
+        }
+    }
+
+    private Optional<String> problem(Status status) {
+        return switch (status) {
+            case Status.Agreed _ -> Optional.empty();
+            case Status.Unknown _ ->
+                    timer.nowMs() - lastKnownMs <= PAUSE_WARNING_MS
+                            ? Optional.empty()
+                            : Optional.of(
+                                    "%s delays deletions by age, because it cannot read the clock of any other broker. Start the other brokers, and check that their client ports are reachable."
+                                            .formatted(nodeId));
+            case Status.Jumped(long aheadMs, long remainingMs) ->
+                    Optional.of(
+                            "The clock of %s has jumped ahead by %s. Deletions by age ignore the jump for another %s. If the clock is wrong, correct it before then, and before you restart the broker."
+                                    .formatted(nodeId, span(aheadMs), span(remainingMs)));
+            case Status.Skewed(long aheadMs, boolean outvoted) ->
+                    Optional.of(
+                            "The clock of %s is %s %s %s. Deletions by age on %s use the earlier time. Synchronize %s."
+                                    .formatted(
+                                            nodeId,
+                                            span(Math.abs(aheadMs)),
+                                            aheadMs > 0 ? "ahead of" : "behind",
+                                            outvoted ? "the majority of the brokers" : differing(),
+                                            nodeId,
+                                            outvoted ? "its clock" : "their clocks"));
+        };
+    }
+
+    /** Names the peers whose clocks differ from the own one. */
+    private String differing() {
+        long ownMs = wall.millis() - timer.nowMs();
+        return String.join(
+                " and ",
+                peers().stream()
+                        .filter(peer -> {
+                            Reading reading = readings.get(peer.id());
+                            return reading != null
+                                    && Math.abs(reading.offsetMs() - ownMs)
+                                            > ClockAgreement.TOLERANCE_MS;
+                        })
+                        .map(BrokerImage::nodeId)
+                        .sorted()
+                        .toList());
+    }
+
+    private Status status() {
+        return agreement.status(wall.millis(), timer.nowMs());
+    }
+
+    private List<BrokerImage> peers() {
+        return metadata.get().brokers().values().stream()
+                .filter(each -> each.id() != brokerId)
+                .toList();
+    }
+
+    /** Rounds to minutes first, because a reading is late by the time of its response. */
+    private static String span(long ms) {
+        Duration span = Duration.ofMinutes(Math.max(1, Math.round(ms / 60_000.0)));
+        if (span.toDays() > 1) {
+            return span.toDays() + " days";
+        }
+        return span.toHours() > 1 ? span.toHours() + " hours" : span.toMinutes() + " min";
+    }
+}

@@ -1,0 +1,5 @@
+/** Compares the clocks of the brokers, for deletions by age. */
+@NullMarked
+package io.mlog.features.clock;
+
+import org.jspecify.annotations.NullMarked;

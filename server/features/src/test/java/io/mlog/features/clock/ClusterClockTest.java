@@ -1,0 +1,193 @@
+package io.mlog.features.clock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.client.BrokerClient;
+import io.mlog.features.client.Lane;
+import io.mlog.features.client.PeerRequest;
+import io.mlog.features.client.Route;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeClock;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.services.FindingReport;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ClusterClockTest {
+    private static final long DAY_MS = 86_400_000;
+
+    private final ManualTimer time = new ManualTimer();
+    private final Map<Integer, BrokerImage> brokers = new HashMap<>();
+    private final Map<Integer, ErrorCode> failures = new HashMap<>();
+    private long errorMs;
+    private int requests;
+
+    @Test
+    void aBrokerThatStartsWithAWrongClockDeletesNothingUntilAPeerResponds() {
+        errorMs = 9 * DAY_MS;
+        failures.putAll(Map.of(2, ErrorCode.REQUEST_TIMED_OUT, 3, ErrorCode.NOT_READY));
+        ClusterClock clock = firstOf(3);
+        pass(clock, 1000);
+        assertThat(deletionMs(clock)).isZero();
+        assertThat(findings(clock)).isEmpty();
+
+        pass(clock, 60_000);
+        assertThat(findings(clock)).contains("RETENTION_PAUSED");
+
+        failures.remove(2);
+        pass(clock, 1000);
+        assertThat(deletionMs(clock)).isEqualTo(time.millis());
+        assertThat(findings(clock)).contains("CLOCK_SKEW", "node-1 is 9 days ahead of node-2.");
+
+        failures.remove(3);
+        pass(clock, 1000);
+        assertThat(findings(clock)).contains("node-1 is 9 days ahead of the majority");
+
+        errorMs = 0;
+        assertThat(findings(clock)).isEmpty();
+    }
+
+    @Test
+    void theLastReadingsOfOfflinePeersStillOutvoteAJump() {
+        ClusterClock clock = firstOf(3);
+        pass(clock, 1000);
+        failures.putAll(Map.of(2, ErrorCode.REQUEST_TIMED_OUT, 3, ErrorCode.REQUEST_TIMED_OUT));
+
+        errorMs = 9 * DAY_MS;
+        pass(clock, 1000);
+        pass(clock, DAY_MS);
+
+        assertThat(deletionMs(clock)).isEqualTo(time.millis());
+    }
+
+    @Test
+    void amongOlderBrokersTheRuleOfASingleBrokerAppliesUntilOneIsUpgraded() {
+        failures.putAll(Map.of(2, ErrorCode.UNKNOWN_TYPE, 3, ErrorCode.UNKNOWN_TYPE));
+        ClusterClock clock = firstOf(3);
+        pass(clock, 1000);
+        errorMs = 9 * DAY_MS;
+        pass(clock, 60_000);
+
+        assertThat(requests).isEqualTo(2);
+        assertThat(deletionMs(clock)).isEqualTo(time.millis());
+        assertThat(findings(clock))
+                .contains("node-1 has jumped ahead by 9 days", "another 60 min", "not checked");
+
+        pass(clock, DAY_MS);
+        assertThat(deletionMs(clock)).isEqualTo(time.millis() + errorMs);
+
+        failures.remove(2);
+        register(2, 2);
+        pass(clock, 1000);
+        assertThat(deletionMs(clock)).isEqualTo(time.millis());
+        assertThat(findings(clock)).doesNotContain("not checked");
+    }
+
+    private ClusterClock firstOf(int count) {
+        for (int id = 1; id <= count; id++) {
+            register(id, 1);
+        }
+        return new ClusterClock(
+                1,
+                "node-1",
+                this::image,
+                new Peers(),
+                () -> time.instant().plusMillis(errorMs),
+                time);
+    }
+
+    private void register(int id, long bootEpoch) {
+        HostPort address = new HostPort("127.0.0.1", id);
+        brokers.put(
+                id,
+                new BrokerImage(
+                        id,
+                        "node-" + id,
+                        "dir",
+                        bootEpoch,
+                        null,
+                        address,
+                        address,
+                        null,
+                        "1",
+                        false,
+                        false));
+    }
+
+    private MetadataImage image() {
+        return new MetadataImage(
+                1, 1, 1, "c", Map.of(), Map.of(), brokers, 9, 0, Map.of(), AccessImage.EMPTY);
+    }
+
+    private void pass(ClusterClock clock, long ms) {
+        time.pass(ms);
+        clock.tick();
+    }
+
+    private static long deletionMs(ClusterClock clock) {
+        return clock.limit(clock.millis());
+    }
+
+    /** The arguments of everything that the clock reports. */
+    private static String findings(ClusterClock clock) {
+        List<String> calls = new ArrayList<>();
+        clock.report(
+                (FindingReport)
+                        Proxy.newProxyInstance(
+                                FindingReport.class.getClassLoader(),
+                                new Class<?>[] {FindingReport.class},
+                                (_, _, arguments) -> calls.add(Arrays.toString(arguments))));
+        return String.join("\n", calls);
+    }
+
+    /** Brokers with correct clocks, whose ports are their IDs. */
+    private final class Peers implements BrokerClient {
+        @Override
+        public <R extends RpcResponse> CompletableFuture<R> call(
+                HostPort address, RpcRequest<R> request, int timeoutMs) {
+            requests++;
+            ErrorCode failure = failures.get(address.port());
+            return failure != null
+                    ? CompletableFuture.failedFuture(new MlogException(failure, "injected"))
+                    : CompletableFuture.completedFuture(
+                            request.responseType()
+                                    .cast(
+                                            new DescribeClock.Response(
+                                                    address.port(), time.millis())));
+        }
+
+        @Override
+        public <R extends RpcResponse> CompletableFuture<R> call(
+                Lane lane, Route route, RpcRequest<R> request, int timeoutMs) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public <R> CompletableFuture<R> send(Lane lane, Route route, PeerRequest<R> request) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void execute(Lane lane, Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean authenticates() {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.mlog.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.TestSettings;
+import io.mlog.model.Acks;
+import io.mlog.records.Codec;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.Room;
+import io.mlog.storage.compaction.CompactionMemory;
+import io.mlog.storage.segment.LogConfig;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A leader whose clock is ahead of the time that other brokers have confirmed. */
+final class DeletionTimeTest extends ThreeReplicas {
+    @BeforeEach
+    void leadAlone() {
+        leader.image(1, 1, 1, 1, 1);
+    }
+
+    @Test
+    void recordsExpireByTheConfirmedTime() {
+        configure(Map.of("retention.ms", "60000"));
+        produce(leader, "a");
+        leader.confirmedMs = time.millis() + 60_000;
+        time.pass(900_000);
+
+        assertThat(leader.partition.maintenance().clean()).isZero();
+
+        leader.confirmedMs++;
+        assertThat(leader.partition.maintenance().clean()).isOne();
+    }
+
+    @Test
+    void localRetentionUsesTheConfirmedTime() {
+        configure(Map.of("remote.storage.enable", "true", "local.retention.ms", "60000"));
+        produce(leader, "a");
+        tier.upload(leader, 1);
+        leader.confirmedMs = time.millis() + 60_000;
+        time.pass(900_000);
+
+        cleanUploaded();
+        assertThat(leader.log()).containsExactly("0=a");
+
+        leader.confirmedMs++;
+        cleanUploaded();
+        assertThat(leader.log()).isEmpty();
+    }
+
+    @Test
+    void withoutAConfirmedTimeRecordsAgeFromTheLastAppendOnTheMonotonicClock() {
+        configure(Map.of("retention.ms", "60000"));
+        leader.confirmedMs = 0;
+        for (String value : List.of("a", "b", "c")) {
+            produce(leader, value);
+            assertThat(leader.partition.maintenance().clean()).isZero();
+            time.pass(40_000);
+        }
+
+        time.pass(20_001);
+        assertThat(leader.partition.maintenance().clean()).isOne();
+    }
+
+    @Test
+    void retentionBySizeNeedsNoConfirmedTime() {
+        configure(Map.of("retention.bytes", "1"));
+        leader.confirmedMs = 0;
+        produce(leader, "a");
+        leader.partition.log().roll();
+        produce(leader, "b");
+
+        leader.partition.maintenance().clean();
+
+        assertThat(leader.log()).containsExactly("1=b");
+    }
+
+    @Test
+    void aTombstoneStaysForItsWholeRetentionWhileTheConfirmedTimeLags() {
+        configure(Map.of("cleanup.policy", "compact", "delete.retention.ms", "60000"));
+        RecordBatchBuilder tombstone = new RecordBatchBuilder(1024, 1024);
+        tombstone.reset(Codec.NONE);
+        tombstone.append(77, ByteBuffer.allocate(1), null, List.of());
+        leader.produce(Acks.LEADER, tombstone.build());
+        leader.flush();
+        leader.partition.log().roll();
+        leader.partition.log().flush();
+        leader.confirmedMs = 0;
+        compact();
+
+        leader.confirmedMs = time.millis() + 59_999;
+        time.pass(900_000);
+        assertThat(leader.partition.maintenance().wantsCompaction()).isFalse();
+        compact();
+        assertThat(leader.log()).hasSize(1);
+
+        leader.confirmedMs++;
+        assertThat(leader.partition.maintenance().wantsCompaction()).isTrue();
+        compact();
+        assertThat(leader.log()).isEmpty();
+    }
+
+    private void configure(Map<String, String> configs) {
+        leader.partition.update(new PartitionSettings(TestSettings.of(configs)), LogConfig.DEFAULT);
+    }
+
+    private void cleanUploaded() {
+        for (int round = 0; round < 2; round++) {
+            leader.partition.maintenance().clean();
+            leader.flush();
+            tier.work();
+        }
+    }
+
+    private void compact() {
+        leader.partition
+                .maintenance()
+                .compaction()
+                .orElseThrow()
+                .run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true);
+    }
+}
