@@ -3,6 +3,8 @@ package io.mlog.protocol;
 /**
  * Returns the time on the broker's system clock. Brokers compare their clocks before they delete
  * data by its age.
+ *
+ * <p>Internal: not part of the Java API.
  */
 public final class DescribeClock {
     private DescribeClock() {}

@@ -301,7 +301,8 @@ public final class ReplicaRepair {
                 .orElse("");
     }
 
-    private String state() {
+    /** What the repair of a corrupt log is doing. */
+String state() {
         RepairResult result = result().orElse(null);
         if (result == null || (result.missing().isEmpty() && result.obstacle().isEmpty())) {
             return "The broker is repairing it";

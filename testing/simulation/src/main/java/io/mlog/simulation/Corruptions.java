@@ -69,7 +69,12 @@ final class Corruptions {
                 && replica.highWatermark() >= batch.endOffset()
                 && struck.add(new Struck(partition, batch.baseOffset()))
                 && strike(
-                        victim, partition, batch.baseOffset(), random.nextInt(batch.sizeBytes()))) {
+                        victim,
+                        partition,
+                        batch.baseOffset(),
+                        random.nextInt(
+                                closeSegment(replica, records) ? 0 : BatchHeader.SIZE,
+                                batch.sizeBytes()))) {
             scrub(replica);
         }
     }
@@ -112,6 +117,19 @@ final class Corruptions {
             return false;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** A corrupt header hides the next batches, which the invariants must have read before. */
+    private boolean closeSegment(Partition replica, CommittedRecords records) {
+        if (replica.log().logEndOffset() > records.end() || random.nextBoolean()) {
+            return false;
+        }
+        try {
+            replica.log().roll();
+            return true;
+        } catch (MlogException _) {
+            return false;
         }
     }
 

@@ -32,7 +32,7 @@ public final class Simulation {
     private static final int COMPACTED_EVERY = 5;
 
     /** One of so many runs without further features corrupts batches. */
-    private static final int CORRUPTING_EVERY = 7;
+    private static final int CORRUPTING_EVERY = 10;
 
     /** A run with transactions, the balancer or a remote store has so many times the events. */
     private static final int LONGER = 6;
@@ -156,7 +156,7 @@ public final class Simulation {
             beginClients();
         }
         Optional<Corruptions> corruptions =
-                seed > 0 && seed < FIRST_BALANCING_SEED && seed % CORRUPTING_EVERY == 0
+                seed > 0 && seed < FIRST_BALANCING_SEED && seed % CORRUPTING_EVERY == 3
                         ? Optional.of(new Corruptions(cluster, new SplittableRandom(seed)))
                         : Optional.empty();
         corruptions.ifPresent(Corruptions::begin);

@@ -108,6 +108,8 @@ final class LogReader {
                         ? end
                         : log.search().locate(segment, limitOffset, known, end);
         if (top.position() <= from.position()) {
+            // The limit is inside this batch, unless its last offset is corrupt.
+            checked(segment, cuts, from, log.search().afterFirst(segment, from, end));
             return null;
         }
         BatchBoundary to = top;

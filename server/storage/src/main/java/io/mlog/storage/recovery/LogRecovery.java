@@ -125,8 +125,13 @@ public final class LogRecovery {
         boolean epochsKnown = listing.has(LeaderEpochs.FILE) && readEpochs();
         long start = point == null ? 0 : point.logStartOffset();
         // After a crash, retention may have deleted segments since the last checkpoint.
-        if (!found.isEmpty() && (point == null || !stoppedCleanly)) {
-            start = Math.max(start, found.get(0).baseOffset());
+        if (!found.isEmpty()
+                && found.get(0).baseOffset() > start
+                && (point == null || !stoppedCleanly)) {
+            start =
+                    Math.min(
+                            found.get(0).baseOffset(),
+                            listing.firstLost(start).orElse(Long.MAX_VALUE));
         }
         open(found);
         if (notes.endOffset() < start) {

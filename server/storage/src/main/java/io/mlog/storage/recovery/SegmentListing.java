@@ -39,6 +39,25 @@ final class SegmentListing {
         return false;
     }
 
+    /**
+     * The first segment from {@code offset} on of which only the time index was found. The broker
+     * renames a segment before it deletes the indexes, so something else has removed that one.
+     */
+    OptionalLong firstLost(long offset) {
+        Set<String> present = new HashSet<>();
+        for (Path file : files) {
+            String name = String.valueOf(file.getFileName());
+            if (name.contains(SegmentFiles.LOG)) {
+                present.add(name.split("[.-]", 2)[0]);
+            }
+        }
+        return files.stream()
+                .flatMapToLong(
+                        file -> SegmentFiles.number(file, "", SegmentFiles.TIME_INDEX).stream())
+                .filter(base -> base >= offset && !present.contains(SegmentFiles.digits(base)))
+                .min();
+    }
+
     List<SegmentFiles> read() throws IOException {
         files = context.store().list(context.directory());
         if (has(SegmentFiles.SWAP) || has(SegmentFiles.CLEANED)) {

@@ -120,6 +120,20 @@ final class RepairTest {
     }
 
     @Test
+    void aFirstSegmentThatIsMissingAfterACrashDoesNotRaiseTheLogStartOffset() throws IOException {
+        try (Disk disk = filled();
+                Disk peer = filled()) {
+            disk.checkpoint();
+            disk.store.delete(disk.segment(0));
+            disk.crash(Crash.PROCESS);
+
+            repair(disk, REPORT, source(IN_SYNC, peer));
+
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, RECORDS));
+        }
+    }
+
+    @Test
     void aFlippedBitAnywhereInABatchCostsOnlyThatBatch() throws IOException {
         for (int index = 0; index < Batches.batch(0, Disk.value(0)).remaining(); index++) {
             try (Disk disk = filled()) {

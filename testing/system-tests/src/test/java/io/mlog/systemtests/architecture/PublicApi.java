@@ -51,7 +51,7 @@ final class PublicApi {
                     io\\.mlog\\.(client\\.(Replay|TopicRates)
                     | model\\.(InternalTopic|ReplayGroups)
                     | protocol\\.(text\\..*|JsonErrors|JsonTree|RecordField)
-                    | protocol\\.(AcceptCorruption|ReadReplica|ScrubReplicas)
+                    | protocol\\.(AcceptCorruption|DescribeClock|ReadReplica|ScrubReplicas)
                     | protocol\\.tls\\.(Pem|WrongPasswordException))(\\$.*)?
                     """,
                     Pattern.COMMENTS);

@@ -64,6 +64,7 @@ class ChaosTest {
                     "Reset",
                     "FullDisk",
                     "HangingDisk",
+                    "CorruptBatch",
                     "SwappedDisks");
 
     /**

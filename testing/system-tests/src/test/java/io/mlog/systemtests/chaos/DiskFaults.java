@@ -3,7 +3,6 @@ package io.mlog.systemtests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
-import io.mlog.records.BatchHeader;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
@@ -23,6 +22,8 @@ final class DiskFaults {
      * Less than {@code disk-reserve-bytes}: records are refused, and there is room for metadata.
      */
     private static final long LEFT_FOR_METADATA = 8 << 20;
+
+    private static final int CHECKSUM_END = 21;
 
     private final Stage stage;
     private final FaultyCluster cluster;
@@ -111,9 +112,9 @@ final class DiskFaults {
                         .min(Comparator.naturalOrder())
                         .orElseThrow();
         stage.begin(step, "a bit flips in " + segment);
-        byte[] intact;
+        byte[] intact = new byte[CHECKSUM_END];
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            intact = new byte[BatchHeader.CRC_START];
+
             file.readFully(intact);
             file.seek(intact.length - 1L);
             file.write(intact[intact.length - 1] ^ 1);
