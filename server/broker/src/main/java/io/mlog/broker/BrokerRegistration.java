@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.disk.MetadataFindings;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.ClusterDiscovery;
@@ -276,27 +277,30 @@ record BrokerRegistration(
             throws IOException, InterruptedException {
         MetadataLog log = metadata.log();
         // A joining node has no log to catch up with before it is registered.
-        if ((quorumNode.founds() || returns) && untilDone(start, catchUp(log), clusterMembers)) {
+        if ((quorumNode.founds() || returns)
+                && untilDone(start, metadata, catchUp(metadata), clusterMembers)) {
             OldCopyCheck.run(log.image(), start.config().node().nodeId(), start.directory());
             // The registration of the last upgraded broker would otherwise raise the version.
             Optional<MetadataCommand> hold = UpgradeHold.toStore(log.image(), start.config());
             if (hold.isPresent()) {
-                done(untilDone(start, () -> log.submit(hold.get()), clusterMembers));
+                done(untilDone(start, metadata, () -> log.submit(hold.get()), clusterMembers));
             }
         }
         boolean founded = quorumNode.founds() && log.image().clusterId().isEmpty();
         if (founded) {
             MetadataCommand founding = new MetadataCommand.CreateCluster(quorumNode.clusterId());
-            done(untilDone(start, () -> log.submit(founding), clusterMembers));
+            done(untilDone(start, metadata, () -> log.submit(founding), clusterMembers));
         }
         CommandResult registered =
-                untilDone(start, () -> log.submit(registration(start)), clusterMembers);
+                untilDone(start, metadata, () -> log.submit(registration(start)), clusterMembers);
         while (registered instanceof CommandResult.Refused refused
                 && (refused.code() == ErrorCode.NOT_READY
                         || ReleasedErrors.isClusterNotCreated(refused.message()))) {
             // The first node has announced the cluster and has not yet created it.
             TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
-            registered = untilDone(start, () -> log.submit(registration(start)), clusterMembers);
+            registered =
+                    untilDone(
+                            start, metadata, () -> log.submit(registration(start)), clusterMembers);
         }
         Optional<BrokerImage> self = registeredSelf(start, log);
         if (self.isEmpty()) {
@@ -320,13 +324,15 @@ record BrokerRegistration(
     /**
      * Catches up with the metadata log. When a node's log ends before entries that it had
      * confirmed, as on an older copy of its disk, the leader sends it nothing until there is a new
-     * entry. So after a wait without success the node itself submits a command, one at a time.
+     * entry. So after a wait without success, or at once if it knows of the loss, the node itself
+     * submits a command, one at a time.
      *
      * <p>The result is false for a replaced directory that the cluster still needs. Like a new
      * directory, it receives the log only after its registration.
      */
-    private static Ask<Boolean> catchUp(MetadataLog log) {
-        AtomicBoolean asked = new AtomicBoolean();
+    private static Ask<Boolean> catchUp(OpenMetadata metadata) {
+        MetadataLog log = metadata.log();
+        AtomicBoolean asked = new AtomicBoolean(!metadata.quorum().abstaining().isEmpty());
         AtomicReference<CompletableFuture<?>> written =
                 new AtomicReference<>(CompletableFuture.completedFuture(null));
         return () -> {
@@ -360,7 +366,8 @@ record BrokerRegistration(
      * Repeats the request until it is answered: a cluster without a majority may recover at any
      * time.
      */
-    private static <T> T untilDone(Start start, Ask<T> ask, ClusterMembers clusterMembers)
+    private static <T> T untilDone(
+            Start start, OpenMetadata metadata, Ask<T> ask, ClusterMembers clusterMembers)
             throws IOException, InterruptedException {
         long toldNanos = System.nanoTime();
         CompletableFuture<T> answer = ask.again();
@@ -378,12 +385,15 @@ record BrokerRegistration(
                             e);
                 }
                 String waiting =
-                        "waiting for the cluster metadata: %s; known nodes: %s"
+                        "waiting for the cluster metadata: %s; known nodes: %s%s"
                                 .formatted(
                                         refusal.reason(),
                                         clusterMembers.members().stream()
                                                 .map(Member::nodeId)
-                                                .toList());
+                                                .toList(),
+                                        MetadataFindings.abstentions(metadata.quorum())
+                                                .map(why -> ". " + why)
+                                                .orElse(""));
                 start.readiness().become(Readiness.Phase.STARTING, waiting);
                 refuseWhenTakenOut(start, clusterMembers);
                 if (System.nanoTime() - toldNanos > TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS)) {

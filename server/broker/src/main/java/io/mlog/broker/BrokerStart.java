@@ -7,6 +7,7 @@ import io.mlog.broker.disk.JournalMaintenance;
 import io.mlog.broker.disk.LogCompaction;
 import io.mlog.broker.disk.LogMaintenance;
 import io.mlog.broker.disk.LogMetrics;
+import io.mlog.broker.disk.MetadataFindings;
 import io.mlog.broker.disk.RecoveryProgress;
 import io.mlog.broker.disk.Repairs;
 import io.mlog.broker.findings.FindingMetrics;
@@ -302,6 +303,7 @@ final class BrokerStart {
         features.add(new UpgradeHold(live, broker.log()::image));
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
+        features.add(new MetadataFindings(broker.quorum(), broker.directory(), clock.millis()));
         var shares = features.add(new ShareGroups(broker));
         var groups = features.add(new ConsumerGroups(broker, shares::storage));
         features.add(new BrokerTransactions(broker, groups, producerIds::next));

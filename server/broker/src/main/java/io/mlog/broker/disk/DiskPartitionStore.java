@@ -106,7 +106,8 @@ public final class DiskPartitionStore implements PartitionStore {
             TopicImage topic = image.topic(found.topicId()).orElse(null);
             if (topic == null
                     || !topic.name().equals(found.topicPartition().topic())
-                    || found.topicPartition().partition() >= topic.partitions().size()) {
+                    || found.topicPartition().partition() >= topic.partitions().size()
+                    || isOverruled(found, topic)) {
                 setAside(found);
                 continue;
             }
@@ -124,6 +125,17 @@ public final class DiskPartitionStore implements PartitionStore {
         }
         deleteMoved(image);
         return suspects(image);
+    }
+
+    /** Metadata that has overruled this broker's is no evidence that a replica was reassigned. */
+    private boolean isOverruled(FoundPartition found, TopicImage topic) throws IOException {
+        return !topic.partitions()
+                        .get(found.topicPartition().partition())
+                        .replicas()
+                        .contains(context.self().brokerId())
+                && directory.files().list(directory.root()).stream()
+                        .map(path -> String.valueOf(path.getFileName()))
+                        .anyMatch(name -> name.startsWith(SetAsideData.OVERRULED));
     }
 
     private void keep(OpenedLog opened, ProducerStates producers) {

@@ -17,13 +17,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds the data that the broker has kept but does not serve: unknown partitions, corrupt journals
- * and truncated records. One thread calls {@link #step}; any thread may call {@link #report}.
+ * Finds the data that the broker has kept but does not serve: unknown partitions, overruled
+ * metadata, corrupt journals and truncated records. One thread calls {@link #step}; any thread may
+ * call {@link #report}.
  */
 final class SetAsideData {
+    /** The start of the name under which the metadata log keeps an overruled history. */
+    static final String OVERRULED = "raft.overruled.";
+
     private static final Pattern SET_ASIDE =
             Pattern.compile(
-                    ".*\\.unknown\\.\\d+|journal\\.corrupt\\.\\d+|\\d{20}-cut-\\d+\\.log|producers-\\d+\\.snapshot\\.corrupt");
+                    Pattern.quote(OVERRULED)
+                            + "\\d+_\\d+|.*\\.unknown\\.\\d+|journal\\.corrupt\\.\\d+|\\d{20}-cut-\\d+\\.log|producers-\\d+\\.snapshot\\.corrupt");
     private static final Pattern PARTITION = Pattern.compile(".*-\\d+");
     private static final int DIRECTORIES_PER_STEP = 500;
     private static final int STEPS_BETWEEN_SCANS = 300;
@@ -72,7 +77,7 @@ final class SetAsideData {
             report.broker(
                     FindingReport.Level.WARNING,
                     FindingCause.DATA_SET_ASIDE,
-                    "%s keeps data that it does not serve in %s. It may be the only copy of some records, so inspect it with mlog dump first. To delete %s permanently, run on that machine: rm -r %s."
+                    "%s keeps data that it does not serve in %s. It may be the only copy of some records, which mlog dump can read. To keep %s and end this finding, run on that machine: mv -n %s \"$(mktemp -d %s)\"."
                             .formatted(
                                     nodeId,
                                     Plural.of(paths.size(), "location"),
@@ -80,7 +85,8 @@ final class SetAsideData {
                                     paths.stream()
                                             .limit(MAX_NAMED)
                                             .map(SetAsideData::quoted)
-                                            .collect(Collectors.joining(" "))));
+                                            .collect(Collectors.joining(" ")),
+                                    quoted(root.resolve("kept.XXXXXX"))));
         }
     }
 

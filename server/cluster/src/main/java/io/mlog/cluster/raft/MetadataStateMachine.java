@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
 final class MetadataStateMachine extends BaseStateMachine {
     /** What happens to the log that its owner must know. */
     interface Events {
+        /** The entry is committed and about to be applied; on the apply thread. */
+        void committed(TermIndex entry);
+
         /** A new image; on the apply thread. */
         void applied(MetadataImage image);
 
@@ -173,6 +176,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             return CompletableFuture.failedFuture(failure);
         }
         try {
+            events.committed(TermIndex.valueOf(entry));
             CommandResult result = apply(entry);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             events.applied(machine.image());
@@ -200,6 +204,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** An entry that is no command was applied. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        events.committed(TermIndex.valueOf(term, index));
         super.notifyTermIndexUpdated(term, index);
         events.advanced(getLastAppliedTermIndex());
     }

@@ -32,6 +32,7 @@ final class QuorumCheck {
     private final Followers followers;
     private final AtomicLong heardNanos = new AtomicLong(System.nanoTime());
     private volatile long ledTerm = -1;
+    private volatile boolean everHeard;
 
     QuorumCheck(RatisServer server, Followers followers) {
         this.server = server;
@@ -41,6 +42,12 @@ final class QuorumCheck {
     /** The leader was heard. */
     void heard() {
         heardNanos.set(System.nanoTime());
+        everHeard = true;
+    }
+
+    /** Whether a leader has compared its log with this node's since the start. */
+    boolean everHeard() {
+        return everHeard;
     }
 
     /** This node leads in that term: a majority has voted for it. */

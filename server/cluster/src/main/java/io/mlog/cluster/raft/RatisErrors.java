@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import io.mlog.cluster.raft.rpc.OverruledException;
 import io.mlog.model.ErrorCode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ final class RatisErrors {
 
     /** What callers are told when the log cannot be written. */
     static String sentence(Throwable cause) {
+        if (cause instanceof OverruledException) {
+            return root(cause);
+        }
         return "the metadata log cannot be written (%s): %s"
                 .formatted(
                         root(cause),

@@ -1,12 +1,14 @@
 package io.mlog.cluster.raft;
 
+import io.mlog.cluster.raft.files.CheckedLog;
+import io.mlog.cluster.raft.files.DurableIndexFile;
 import io.mlog.cluster.raft.files.LostVoters;
 import io.mlog.cluster.raft.files.PrivateFiles;
 import io.mlog.cluster.raft.files.QuorumFiles;
-import io.mlog.cluster.raft.files.StoredLog;
 import io.mlog.cluster.raft.rpc.Followers;
 import io.mlog.cluster.raft.rpc.ForwardedCommands;
 import io.mlog.cluster.raft.rpc.LeaderService;
+import io.mlog.cluster.raft.rpc.OverruledException;
 import io.mlog.cluster.raft.rpc.PeerAddresses;
 import io.mlog.cluster.raft.rpc.PeerLines;
 import io.mlog.cluster.raft.rpc.QuorumClient;
@@ -15,6 +17,7 @@ import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.cluster.raft.rpc.SocketPings;
 import io.mlog.cluster.raft.rpc.SocketRpcType;
 import io.mlog.cluster.raft.rpc.TransportEvents;
+import io.mlog.cluster.raft.rpc.VoteGuard;
 import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.command.CommandAdmission;
@@ -33,6 +36,7 @@ import io.mlog.model.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +77,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     private final Followers followers = new Followers();
     private final PeerLines lines;
     private final SocketPings pings;
+    private final CheckedLog checked;
+    private final VoteGuard guard;
     private final RatisServer server;
     private final AppliedIndex applied = new AppliedIndex();
     private final Proposals proposals;
@@ -108,7 +114,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         QuorumFiles quorumFiles = new QuorumFiles(settings.groupDirectory());
         quorumFiles.repair(settings.self());
         StoredQuorum stored = StoredQuorum.open(settings);
-        StoredLog.repair(settings.groupDirectory());
+        checked =
+                CheckedLog.of(
+                        settings.directory(),
+                        settings.groupDirectory(),
+                        stored.isOnlyVoter(settings.self()));
         UUID group = settings.group().getUuid();
         Wire wire = new Wire();
         LostVoters lost = LostVoters.in(settings.directory());
@@ -118,6 +128,13 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                         settings.sealing(),
                         wire::connectionLost);
         pings = new SocketPings(group, settings.self(), lines);
+        Machine machine = new Machine();
+        guard =
+                new VoteGuard(
+                        settings.self(),
+                        checked,
+                        new DurableIndexFile(settings.directory(), settings.groupDirectory()),
+                        machine::overruled);
         server =
                 RatisServer.build(
                         settings,
@@ -130,11 +147,12 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                                 lines,
                                 followers,
                                 pings,
+                                guard,
                                 wire,
                                 wire,
                                 RatisProperties.CALL_TIMEOUT_MS,
                                 RatisProperties.VOTE_TIMEOUT_MS),
-                        new MetadataStateMachine(new Machine(), quorumFiles));
+                        new MetadataStateMachine(machine, quorumFiles));
         QuorumClient client = new QuorumClient(group, lines);
         LeaderLocator leaders = new LeaderLocator(settings.self(), server, client, lines);
         proposals = new Proposals(server, settings.maxPending());
@@ -165,8 +183,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
      * @param addresses where other nodes are
      * @param images told every new image, in order, on the apply thread, which it must not block
      * @param fatal told why this node's metadata cannot go on, at most once, on any thread
-     * @throws IOException when the directory cannot be read or written, or holds a damaged log; the
-     *     message names the file
+     * @throws IOException when the directory cannot be read or written, or holds the only voter's
+     *     damaged log; the message names the file
      */
     public static RatisMetadataLog start(
             RaftSettings settings,
@@ -293,6 +311,16 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     }
 
     @Override
+    public List<String> abstaining() {
+        return guard.abstaining();
+    }
+
+    @Override
+    public Optional<String> lostEntries() {
+        return checked.loss(image);
+    }
+
+    @Override
     public long silentMs() {
         return contact.silentMs();
     }
@@ -319,6 +347,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
     private void startServer() throws IOException {
         try {
+            guard.open(server.division());
             server.start();
             privateFiles.restrict();
         } catch (IOException | RuntimeException e) {
@@ -358,6 +387,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         watch.close();
         snapshots.close();
         server.close();
+        guard.close();
         privateFiles.close();
         commands.close();
         barriers.close();
@@ -426,6 +456,17 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
     /** What the log tells; nothing before the server was started. */
     private final class Machine implements MetadataStateMachine.Events {
+        void overruled(OverruledException cause) {
+            if (unwritable.complete(cause)) {
+                LOG.error("in {}, {}", settings.directory(), cause.getMessage());
+            }
+        }
+
+        @Override
+        public void committed(TermIndex entry) {
+            guard.committed(entry);
+        }
+
         @Override
         public void applied(MetadataImage next) {
             if (image.level() > 0 && next.level() > image.level()) {

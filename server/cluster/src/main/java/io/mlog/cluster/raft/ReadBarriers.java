@@ -133,6 +133,10 @@ final class ReadBarriers {
                                 .refusal(there.peer())
                                 .ifPresent(refusal ->
                                         batch.forEach(each -> each.completeExceptionally(refusal)));
+                        if (!contact.everHeard()) {
+                            // A snapshot beyond that index may belong to an overruled history.
+                            return false;
+                        }
                         complete(batch, index);
                         return true;
                     }

@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import io.mlog.cluster.raft.rpc.OverruledException;
 import io.mlog.cluster.raft.rpc.PeerAddresses;
 import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.core.metadata.command.CommandAdmission;
@@ -13,15 +14,18 @@ import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.core.metadata.quorum.QuorumView;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +45,12 @@ import org.slf4j.LoggerFactory;
  *     holds then is known only to the next start</td></tr>
  * </table>
  *
- * <p>Images go forward only: what a log replays that was opened anew is not told again. A thread of
- * its own, which is there only while the log is down, opens it; any thread calls.
+ * <p>An overruled log is opened again at once if nobody listens yet: a broker that is still
+ * starting has not acted on the overruled images. Otherwise it stays down.
+ *
+ * <p>Apart from that, images go forward only: what a log replays that was opened anew is not told
+ * again. A thread of its own, which is there only while the log is down, opens it; any thread
+ * calls.
  */
 public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     /** Free space at which the log is opened anew: some segments of it and a snapshot. */
@@ -130,7 +138,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
 
     @Override
     public CompletableFuture<CommandResult> submit(MetadataCommand command) {
-        return present.submit(command);
+        return ask(instance -> instance.submit(command));
     }
 
     @Override
@@ -146,7 +154,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
 
     @Override
     public CompletableFuture<Long> barrier() {
-        return present.barrier();
+        return ask(MetadataLogInstance::barrier);
     }
 
     @Override
@@ -197,6 +205,16 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     }
 
     @Override
+    public List<String> abstaining() {
+        return present.abstaining();
+    }
+
+    @Override
+    public Optional<String> lostEntries() {
+        return present.lostEntries();
+    }
+
+    @Override
     public long silentMs() {
         return present.silentMs();
     }
@@ -213,6 +231,27 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             notifyAll();
         }
         last.close();
+    }
+
+    /** While the broker starts, a call to an overruled log fails so that it is repeated. */
+    private <T> CompletableFuture<T> ask(Function<MetadataLogInstance, CompletableFuture<T>> call) {
+        MetadataLogInstance instance = present;
+        if (!listeners.isEmpty()) {
+            return call.apply(instance);
+        }
+        CompletableFuture<T> result = call.apply(instance).copy();
+        instance.unwritable()
+                .thenAccept(cause -> {
+                    if (cause instanceof OverruledException) {
+                        result.completeExceptionally(replacing());
+                    }
+                });
+        return result;
+    }
+
+    private static MlogException replacing() {
+        return new MlogException(
+                ErrorCode.REQUEST_TIMED_OUT, "the overruled metadata log is being replaced");
     }
 
     /** Apply thread of the present instance; one ends before the next begins. */
@@ -233,10 +272,14 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     }
 
     private void replace(MetadataLogInstance instance, Throwable cause) {
+        boolean reopens = cause instanceof OverruledException && listeners.isEmpty();
         MetadataLogInstance down =
                 new UnwritableMetadataLog(
                         instance,
-                        new MlogException(RatisErrors.code(cause), RatisErrors.sentence(cause)));
+                        reopens
+                                ? replacing()
+                                : new MlogException(
+                                        RatisErrors.code(cause), RatisErrors.sentence(cause)));
         synchronized (this) {
             if (closed) {
                 return;
@@ -245,7 +288,10 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
         }
         listeners.forEach(listener -> listener.listenTo(down));
         instance.close();
-        if (RatisErrors.isDiskFull(cause)) {
+        if (reopens) {
+            shown = MetadataImage.EMPTY;
+        }
+        if (reopens || RatisErrors.isDiskFull(cause)) {
             openOnceThereIsSpace();
         }
     }
@@ -262,7 +308,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             } catch (IOException e) {
                 if (System.nanoTime() - saidNanos >= SAY_EVERY_NANOS) {
                     saidNanos = System.nanoTime();
-                    LOG.error("disk space is available again, but {}", e.getMessage(), e);
+                    LOG.error("there is enough disk space, but {}", e.getMessage(), e);
                 }
             }
         }
@@ -296,7 +342,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             next.close();
             return;
         }
-        LOG.info("disk space is available again: the metadata log has resumed");
+        LOG.info("there is enough disk space, and the metadata log has resumed");
         listeners.forEach(listener -> listener.listenTo(next));
         watch(next);
     }

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -282,14 +281,12 @@ class QuorumTest {
         }
     }
 
-    /** As the refusal says. */
     @Test
-    void whoseLogIsDamagedGoesOnWithTheSnapshotsOfAnotherNode() throws Exception {
+    void whoseLogIsDamagedFetchesItFromTheRunningLeader() throws Exception {
         try (Cluster cluster = Cluster.of(directory, 3)) {
             cluster.done("a", new AllocateProducerIds(7));
             List<Cluster.Member> followers = cluster.others(cluster.leader().name);
             Cluster.Member damaged = followers.getFirst();
-            Cluster.Member copied = followers.getLast();
             cluster.stop(damaged.name);
             Path log = Node.settings(damaged.directory).groupDirectory();
             try (Stream<Path> snapshots = Files.list(log.resolveSibling("sm"))) {
@@ -298,22 +295,8 @@ class QuorumTest {
                 }
             }
             Files.write(log.resolve("log_inprogress_0"), new byte[100]);
-            assertThatThrownBy(() -> cluster.restart(damaged.name))
-                    .hasMessageContaining("is corrupt")
-                    .hasMessageContaining("copy its directory " + log.resolveSibling("sm"));
 
-            cluster.stop(copied.name);
-            Path source = Node.settings(copied.directory).groupDirectory().resolveSibling("sm");
-            try (Stream<Path> snapshots = Files.list(source)) {
-                for (Path snapshot : snapshots.toList()) {
-                    Files.copy(
-                            snapshot,
-                            log.resolveSibling("sm").resolve(snapshot.getFileName()),
-                            StandardCopyOption.REPLACE_EXISTING);
-                }
-            }
             cluster.restart(damaged.name);
-            cluster.restart(copied.name);
             cluster.done(damaged.name, new AllocateProducerIds(1));
             cluster.awaitProducerIds(8);
             assertThat(cluster.fatal).isEmpty();

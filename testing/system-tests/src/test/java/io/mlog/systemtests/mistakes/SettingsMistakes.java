@@ -176,8 +176,13 @@ abstract class SettingsMistakes {
             assertThat(kept.sentence()).contains("orders-0.unknown.");
             assertThat(broker.dataDir())
                     .isDirectoryRecursivelyContaining("glob:**/orders-0.unknown.*/*.log");
-            why.run(kept, "rm -r");
+            assertThat(kept.sentence()).doesNotContain("rm ");
+            why.run(kept, "mv ").ok();
             why.awaitNo("DATA_SET_ASIDE");
+            broker.stop();
+            broker.start();
+            assertThat(broker.dataDir())
+                    .isDirectoryRecursivelyContaining("glob:**/kept.*/orders-0.unknown.*/*.log");
         }
     }
 

@@ -60,6 +60,12 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "Allow raising an older metadata version, which rules out a rollback.")
     private boolean finishUpgrade;
 
+    @Option(
+            names = "--force",
+            description =
+                    "Recover although the surviving voters are a majority, because some have lost metadata entries and do not vote.")
+    private boolean force;
+
     @Override
     public Integer call() throws IOException {
         RealFileStore files = new RealFileStore();
@@ -82,7 +88,7 @@ public final class RecoverCommand implements Callable<Integer> {
             say("Finished an interrupted recovery. Wipe the lost voters, and start this broker.");
             return 0;
         }
-        QuorumRecovery recovery = new QuorumRecovery(raft, self, kept);
+        QuorumRecovery recovery = new QuorumRecovery(raft, self, kept, force);
         describe(self, recovery.before(), recovery.plan());
         if (recovery.plan().image().level() > recovery.before().level() && !finishUpgrade) {
             throw new IOException(
@@ -108,8 +114,11 @@ public final class RecoverCommand implements Callable<Integer> {
                         .sorted()
                         .collect(Collectors.joining(", "));
         say(
-                "%s becomes the only voter of cluster %s, without %s and their replicas."
-                        .formatted(self.nodeId(), before.clusterId(), lost));
+                "%s becomes the only voter of cluster %s%s."
+                        .formatted(
+                                self.nodeId(),
+                                before.clusterId(),
+                                lost.isEmpty() ? "" : ", without " + lost + " and their replicas"));
         say(
                 "Metadata changes after entry %d are lost. If the cluster continued without this broker, any partition may lack the records of that time."
                         .formatted(before.appliedIndex()));
@@ -126,9 +135,11 @@ public final class RecoverCommand implements Callable<Integer> {
                     "The metadata version rises from %d to %d, which rules out a rollback."
                             .formatted(before.level(), plan.image().level()));
         }
-        say(
-                "Warning: the data directories of %s must be wiped before those brokers start again. Together they may still be a majority, and would run a second cluster with the same ID."
-                        .formatted(lost));
+        if (!lost.isEmpty()) {
+            say(
+                    "Warning: the data directories of %s must be wiped before those brokers start again. Together they may still be a majority, and would run a second cluster with the same ID."
+                            .formatted(lost));
+        }
     }
 
     private void list(String heading, List<TopicPartition> partitions) {

@@ -48,7 +48,7 @@ public final class CheckedCopy {
         return file.resolveSibling(file.getFileName() + ENDING);
     }
 
-    private static int crc(ByteBuffer bytes) {
+    static int crc(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes);
         return (int) crc.getValue();

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 public final class DamagedMetadataException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final String finding;
+
     /**
      * @param file the file, or the directory in which a file is missing
      * @param finding text after the file's name: what is wrong with it
@@ -14,5 +16,11 @@ public final class DamagedMetadataException extends IOException {
      */
     DamagedMetadataException(Path file, String finding, String wayOut) {
         super("%s %s; nothing was changed: %s".formatted(file, finding, wayOut));
+        this.finding = file + " " + finding;
+    }
+
+    /** The file and what is wrong with it, without the advice. */
+    String finding() {
+        return finding;
     }
 }

@@ -33,7 +33,12 @@ final class DurableFile {
 
     /** Makes the names that a directory holds durable. */
     static void forceNames(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
+        force(directory);
+    }
+
+    /** Makes what was written to the file durable. */
+    static void force(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
             channel.force(true);
         }
     }

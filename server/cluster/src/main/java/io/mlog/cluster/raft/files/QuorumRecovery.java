@@ -56,6 +56,16 @@ public final class QuorumRecovery {
      * @throws IOException if the log is missing or corrupt, or needs no recovery
      */
     public QuorumRecovery(Path directory, PeerId self, Set<String> kept) throws IOException {
+        this(directory, self, kept, false);
+    }
+
+    /**
+     * As above.
+     *
+     * @param force whether the survivors may be a majority, because a kept voter has lost entries
+     */
+    public QuorumRecovery(Path directory, PeerId self, Set<String> kept, boolean force)
+            throws IOException {
         this.directory = directory;
         this.self = self;
         group = intactGroup(directory);
@@ -81,9 +91,13 @@ public final class QuorumRecovery {
                                 .formatted(nodeId));
             }
         }
-        if (others.size() <= kept.size()) {
+        boolean votes =
+                DurableIndex.in(directory).stream()
+                        .allMatch(index -> index.state() == DurableIndex.State.COMPLETE);
+        int voting = kept.size() + (votes ? 1 : 0);
+        if (!force && voting > (others.size() + kept.size() + 1) / 2) {
             throw new IOException(
-                    "the surviving voters are a majority, so no recovery is needed: start them");
+                    "the surviving voters are a majority, so no recovery is needed: start them, or add --force if they elect no controller because a voter has lost metadata entries");
         }
         others.addAll(LostVoters.in(directory).peers());
         lost = new LostVoters(others);

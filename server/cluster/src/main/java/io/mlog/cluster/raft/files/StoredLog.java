@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>damage in entries that the snapshot covers</td><td>the log begins after the
  * damage</td></tr>
  * <tr><td>damage in other entries, or missing entries</td><td>refused, with nothing
- * changed</td></tr>
+ * changed; {@link CheckedLog} decides whether the log may be truncated</td></tr>
  * </table>
  */
 public final class StoredLog {
@@ -44,20 +45,114 @@ public final class StoredLog {
 
     /**
      * @param directory of the group's log; may be missing
+     * @return the last entry of the repaired log or its snapshot
      * @throws IOException when needed data is damaged; the message names the file
      */
-    public static void repair(Path directory) throws IOException {
+    public static TermIndex repair(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            return;
+            return DurableIndex.NO_ENTRY;
         }
+        StoredLog log = read(directory);
+        log.repair();
+        return log.lastIntact();
+    }
+
+    static StoredLog read(Path directory) throws IOException {
         List<StoredSegment> segments = new ArrayList<>();
         for (RaftFile file : RaftFile.in(directory)) {
             if (file instanceof RaftFile.Log log) {
                 segments.add(StoredSegment.read(log));
             }
         }
-        new StoredLog(directory, StoredSnapshots.in(directory.resolveSibling("sm")), segments)
-                .repair();
+        return new StoredLog(
+                directory, StoredSnapshots.in(directory.resolveSibling("sm")), segments);
+    }
+
+    /** The last entry of which any file has a trace. Its term may be too low. */
+    TermIndex lastWritten() {
+        long term = lastIntact().getTerm();
+        long index = lastIntact().getIndex();
+        for (RaftFile.Snapshot snapshot : snapshots.damaged()) {
+            term = Math.max(term, snapshot.term());
+            index = Math.max(index, snapshot.index());
+        }
+        return TermIndex.valueOf(
+                term,
+                segments.isEmpty() ? index : Math.max(index, segments.getLast().lastWritten()));
+    }
+
+    /**
+     * Whether the only gap is in the open file, after the durable entry. A power loss can keep a
+     * later page of an unfinished write, and lose an earlier one. The durable entry of an earlier
+     * term proves nothing: an older release may have run since.
+     */
+    boolean isTornAfter(TermIndex durable) {
+        List<Part> intact = beforeFirstGap();
+        TermIndex last = intact.isEmpty() ? snapshotEnd() : intact.getLast().end();
+        return !segments.isEmpty()
+                && segments.getLast().file().open()
+                && segments.getLast().file().firstIndex() <= last.getIndex() + 1
+                && snapshots.damaged().isEmpty()
+                && last.getTerm() == durable.getTerm()
+                && last.getIndex() >= durable.getIndex();
+    }
+
+    /**
+     * Removes all entries from the first one that is needed but corrupt or missing, and the corrupt
+     * snapshots. {@link #repair} accepts the rest.
+     */
+    void dropFromFirstGap() throws IOException {
+        List<Part> intact = beforeFirstGap();
+        int kept = intact.isEmpty() ? 0 : intact.getLast().segment() + 1;
+        remove(segments.subList(kept, segments.size()));
+        if (kept > 0) {
+            cut(segments.get(kept - 1).file().path(), intact.getLast().run().end());
+        }
+        for (RaftFile.Snapshot snapshot : snapshots.damaged()) {
+            Files.delete(snapshot.path());
+        }
+    }
+
+    /** A run, and the number of its file in {@link #segments}. */
+    private record Part(int segment, Run run) {
+        TermIndex end() {
+            return TermIndex.valueOf(run.lastTerm(), run.last());
+        }
+    }
+
+    /** The runs that continue the snapshot without a gap, at most one of each file. */
+    private List<Part> beforeFirstGap() {
+        List<Part> parts = new ArrayList<>();
+        long next = snapshots.lastIndex() + 1;
+        for (int segment = 0; segment < segments.size(); segment++) {
+            List<Run> runs = segments.get(segment).runs();
+            for (Run run : parts.isEmpty() ? runs : runs.subList(0, 1)) {
+                if (run.first() <= next && next <= run.last()) {
+                    parts.add(new Part(segment, run));
+                    next = run.last() + 1;
+                    break;
+                }
+            }
+        }
+        return parts;
+    }
+
+    private TermIndex lastIntact() {
+        TermIndex last = snapshotEnd();
+        for (StoredSegment segment : segments) {
+            for (Run run : segment.runs()) {
+                if (!run.isEmpty() && run.last() > last.getIndex()) {
+                    last = TermIndex.valueOf(run.lastTerm(), run.last());
+                }
+            }
+        }
+        return last;
+    }
+
+    private TermIndex snapshotEnd() {
+        return snapshots.whole().isEmpty()
+                ? DurableIndex.NO_ENTRY
+                : TermIndex.valueOf(snapshots.whole().getFirst().term(), snapshots.lastIndex());
     }
 
     private void repair() throws IOException {

@@ -22,8 +22,9 @@ record StoredSegment(
      *
      * @param begin position of the first entry
      * @param end position after the last entry
+     * @param lastTerm of the last entry; 0 without entries
      */
-    record Run(long first, long last, int begin, int end) {
+    record Run(long first, long last, int begin, int end, long lastTerm) {
         boolean isEmpty() {
             return last < first;
         }
@@ -53,16 +54,19 @@ record StoredSegment(
                 !LogEntries.isZero(bytes, runs.getLast().end()));
     }
 
-    private static Run runFrom(ByteBuffer bytes, int begin, long first) {
+    private static Run runFrom(ByteBuffer bytes, int begin, long first) throws IOException {
+        int lastBegin = begin;
         int end = begin;
         long next = first;
         for (int size = LogEntries.sizeAt(bytes, end);
                 size > 0;
                 size = LogEntries.sizeAt(bytes, end)) {
+            lastBegin = end;
             end += size;
             next++;
         }
-        return new Run(first, next - 1, begin, end);
+        long term = end == begin ? 0 : LogEntries.read(bytes, lastBegin, end - lastBegin).getTerm();
+        return new Run(first, next - 1, begin, end, term);
     }
 
     /** Whether Ratis can use the file as it is. */

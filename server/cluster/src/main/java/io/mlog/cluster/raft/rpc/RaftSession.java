@@ -14,10 +14,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.RatisInternals;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -59,16 +57,12 @@ final class RaftSession {
         return Optional.ofNullable(leader);
     }
 
-    private RaftServer.Division division() throws IOException {
-        return server.getDivision(RaftGroupId.valueOf(wiring.group()));
-    }
-
     /**
      * Ratis shuts down a former voter that asks for votes, even if it is about to be added again.
      */
     private ByteString vote(RequestVoteRequestProto request) throws IOException {
         checkPeers(request.getServerRequest());
-        var reply = RatisInternals.vote(division(), request);
+        var reply = wiring.guard().vote(request);
         if (reply.getShouldShutdown()
                 && wiring.service().mayReturn(senderOf(request.getServerRequest()))) {
             reply = reply.toBuilder().setShouldShutdown(false).build();
@@ -78,7 +72,7 @@ final class RaftSession {
 
     private ByteString append(AppendEntriesRequestProto request) throws IOException {
         checkPeers(request.getServerRequest());
-        AppendEntriesReplyProto reply = RatisInternals.append(division(), request);
+        AppendEntriesReplyProto reply = wiring.guard().append(request);
         if (reply.getResult() != AppendResult.NOT_LEADER) {
             heard(request.getServerRequest());
             wiring.pings().received(senderOf(request.getServerRequest()), request);
@@ -91,7 +85,7 @@ final class RaftSession {
 
     private ByteString install(InstallSnapshotRequestProto request) throws IOException {
         checkPeers(request.getServerRequest());
-        InstallSnapshotReplyProto reply = RatisInternals.install(division(), request);
+        InstallSnapshotReplyProto reply = wiring.guard().install(request);
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
             heard(request.getServerRequest());
         }

@@ -86,12 +86,13 @@ final class SocketRpc implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return RequestVoteReplyProto.parseFrom(
+        ByteString reply =
                 call(
                         RaftCall.REQUEST_VOTE,
                         request.getServerRequest(),
-                        request,
-                        wiring.voteTimeoutMs()));
+                        wiring.guard().asking(request),
+                        wiring.voteTimeoutMs());
+        return wiring.guard().counted(RequestVoteReplyProto.parseFrom(reply));
     }
 
     @Override
@@ -110,14 +111,17 @@ final class SocketRpc implements RaftServerRpc {
             throws IOException {
         PeerId peer = RaftIds.of(RaftPeerId.valueOf(request.getServerRequest().getReplyId()));
         wiring.followers().sending(peer, request);
+        boolean matched =
+                wiring.followers().info(peer).filter(info -> info.getMatchIndex() >= 0).isPresent();
+        AppendEntriesRequestProto guarded = wiring.guard().sending(request, matched);
         long sentNanos = System.nanoTime();
         AppendEntriesReplyProto reply =
                 AppendEntriesReplyProto.parseFrom(
                         call(
                                 RaftCall.APPEND_ENTRIES,
                                 request.getServerRequest(),
-                                request.toBuilder()
-                                        .setUnknownFields(SocketPings.announcement())
+                                guarded.toBuilder()
+                                        .mergeUnknownFields(SocketPings.announcement())
                                         .build(),
                                 wiring.callTimeoutMs()));
         wiring.pings().received(peer, reply);

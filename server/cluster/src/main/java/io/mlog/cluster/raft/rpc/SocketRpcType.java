@@ -33,6 +33,7 @@ public final class SocketRpcType implements RpcType {
      * @param port on which it listens; closed with the server
      * @param lines to its peers; closed with the server
      * @param followers receives the progress of the followers
+     * @param guard checks votes and entries
      * @param service answers other nodes
      * @param callTimeoutMs how long a follower may take to answer
      * @param voteTimeoutMs how long a voter may take
@@ -45,6 +46,7 @@ public final class SocketRpcType implements RpcType {
             PeerLines lines,
             Followers followers,
             SocketPings pings,
+            VoteGuard guard,
             LeaderService service,
             TransportEvents events,
             int callTimeoutMs,

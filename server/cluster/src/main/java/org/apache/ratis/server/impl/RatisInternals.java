@@ -16,7 +16,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Corrections to Ratis 3.3.0 that can only be made from its own package. All concern nodes that
+ * Corrections to Ratis 3.3.0 that can only be made from its own package. Most concern nodes that
  * listen before they vote; decision 5 says how to check them against a new version.
  */
 public final class RatisInternals {
@@ -58,6 +58,11 @@ public final class RatisInternals {
                 lifeCycleOf(server).transition(LifeCycle.State.RUNNING);
             }
         }
+    }
+
+    /** While elections are paused, a node whose timer ends waits as a candidate for a leader. */
+    public static void pauseElections(RaftServer.Division division, boolean paused) {
+        ((RaftServerImpl) division).getRole().setLeaderElectionPause(paused);
     }
 
     /** Appends the leader's entries, and takes the role that they give this node. */

@@ -1,6 +1,8 @@
 package io.mlog.core.metadata.quorum;
 
 import io.mlog.model.PeerId;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -60,6 +62,22 @@ public interface MetadataQuorum {
      * longer than its session may have been fenced, and must act as if it were.
      */
     long silentMs();
+
+    /**
+     * The node IDs of the voters that are known to have lost acknowledged entries, and do not vote
+     * until they have caught up. Other nodes are listed only while this node knows no leader.
+     */
+    default List<String> abstaining() {
+        return List.of();
+    }
+
+    /**
+     * Describes the committed entries that this start has found lost for good. Call it after this
+     * node has caught up. Unlike the other methods, it may read files.
+     */
+    default Optional<String> lostEntries() {
+        return Optional.empty();
+    }
 
     /** The pings between the members. */
     default Pings pings() {
