@@ -10,6 +10,7 @@ import io.mlog.tiering.backup.Collector;
 import io.mlog.tiering.backup.MetadataBackups;
 import io.mlog.tiering.identity.StoreChecks;
 import io.mlog.tiering.identity.StoreGuard;
+import io.mlog.tiering.objects.IndexCopies;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.ChunkCache;
@@ -45,6 +46,7 @@ final class RunningTier {
     final StallGuard restarts;
     private final TieringSettings settings;
     private final StoreChecks checks;
+    private final IndexCopies copies;
     private final RemotePointers pointers;
     final ChunkCache cache;
     private final Uploader uploader;
@@ -78,9 +80,15 @@ final class RunningTier {
         this.checks =
                 new StoreChecks(
                         guard, threads.timer(), Math.min(checkMs, TierPolicy.STATE_UPLOAD_MS));
+        // The copies use only the memory that readers leave.
+        this.copies = new IndexCopies(() -> heapBytes.getAsLong() - indexBytes());
         this.objects =
                 new RemoteObjects(
-                        context.store(), guard, pointers.image().clusterId(), context.buffers());
+                        context.store(),
+                        guard,
+                        pointers.image().clusterId(),
+                        context.buffers(),
+                        copies);
         this.index = new RemoteIndex(objects, heapBytes);
         this.stored =
                 new StoredRecords(objects, () -> pointers.image().remote().identity().isRecorded());
@@ -125,16 +133,24 @@ final class RunningTier {
                         settings.deleteDelayMs());
     }
 
+    private long indexBytes() {
+        return index.heapBytes();
+    }
+
     void start() {
         context.memory()
-                .measure(MemoryKind.REMOTE_INDEXES, () -> index.heapBytes() + cache.heapBytes());
+                .measure(
+                        MemoryKind.REMOTE_INDEXES,
+                        () -> index.heapBytes() + copies.heapBytes() + cache.heapBytes());
         // The cache of chunks shrinks on its timer.
         context.memory().onShortage(MemoryKind.REMOTE_INDEXES, index::shrink);
+        context.memory().onShortage(MemoryKind.REMOTE_INDEXES, copies::shrink);
         context.threads().downloads().execute(this::prepareCache);
         long stateMs = Math.min(settings.uploadMs(), TierPolicy.STATE_UPLOAD_MS);
         long tickMs = Math.clamp(stateMs / 10, LEAST_TICK_MS, MOST_TICK_MS);
         repeat(0, tickMs, () -> checks.tick(uploader::tick));
         repeat(MOST_TICK_MS, MOST_TICK_MS, cache::shrink);
+        repeat(MOST_TICK_MS, MOST_TICK_MS, copies::shrink);
 
         repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, audit::tick);
         GapSearch gaps =

@@ -120,7 +120,7 @@ public final class Tiering implements Feature, RemoteTier {
         return saved;
     }
 
-    private RunningTier running() {
+    RunningTier running() {
         RunningTier present = running;
         return present != null ? present : start();
     }

@@ -3,11 +3,14 @@ package io.mlog.tiering;
 import static io.mlog.tiering.TieredPartition.DELETE_DELAY_MS;
 import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.fixtures.LogLines;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.services.FindingReport;
+import io.mlog.tiering.write.ObjectAudit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -30,7 +33,8 @@ class MissingObjectsTest {
     @ValueSource(strings = {".manifest", ".data"})
     void aSegmentStaysWhileItsObjectsCannotBeRead(String kind) throws Exception {
         TieredPartition log = uploaded(3);
-        log.denied = key -> key.endsWith(kind);
+        // The audit only lists data objects, so the listing is denied too.
+        log.denied = key -> key.endsWith(kind) || key.endsWith("/0/");
         log.uploadAndDropLocally();
         assertThat(log.partition.log().logStartOffset()).isZero();
 
@@ -239,8 +243,100 @@ class MissingObjectsTest {
     }
 
     @Test
-    void theAuditChecksEveryObjectAtABoundedRate() throws IOException {
+    void theAuditListsTheObjectsAndReadsOnlyThoseThatAreMissing() throws IOException {
+        TieredPartition log = uploaded(300);
+        List<Path> lost = List.of(log.objects(".data").get(7), log.objects(".data").getLast());
+        log.gets.clear();
+        log.lists.clear();
+
+        log.pass(30_000);
+
+        assertThat(log.gets).noneMatch(key -> key.endsWith(".data"));
+        assertThat(log.lists).filteredOn(key -> key.endsWith("/0/")).hasSizeBetween(2, 60);
+
+        for (Path object : lost) {
+            log.files.delete(object);
+        }
+        log.pass(3 * DELETE_DELAY_MS);
+
+        assertThat(log.objects(".data")).hasSize(300);
+        assertThat(log.gets.stream().filter(key -> key.endsWith(".data")).distinct()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({".manifest, flipped", ".manifest, deleted", ".page, flipped", ".page, deleted"})
+    void anIndexIsUploadedAgainAfterItsRecordsHaveLeftTheDisk(String kind, String fault)
+            throws IOException {
+        TieredPartition log = uploaded(300);
+        log.uploadAndDropLocally();
+        assertThat(log.partition.log().sizeBytes()).isZero();
+        Path object = log.objects(kind).getLast();
+        ByteBuffer intact =
+                ByteBuffer.allocate(100_000).put(log.files.readFirst(object, 100_000)).flip();
+        if (fault.equals("flipped")) {
+            log.files.flipBit(object, 100, 3);
+        } else {
+            log.files.delete(object);
+        }
+
+        log.pass(3 * DELETE_DELAY_MS);
+
+        assertThat(log.files.readFirst(object, 100_000)).isEqualTo(intact);
+        assertThat(log.readAll()).isEqualTo(produced.toByteArray());
+        assertThat(findings(log)).isEmpty();
+    }
+
+    @Test
+    void aCorruptManifestWithoutACopyIsRewrittenFromTheLocalLog() throws IOException {
+        TieredPartition log = uploaded(3);
+        RemoteLog before = log.remote();
+        log.files.flipBit(log.objects(".manifest").getLast(), 100, 3);
+        log.forgetIndexCopies();
+
+        log.pass(6 * DELETE_DELAY_MS);
+
+        assertThat(log.remote().version()).isNotEqualTo(before.version());
+        log.uploadAndDropLocally();
+        assertThat(log.partition.log().sizeBytes()).isZero();
+        assertThat(log.readAll()).isEqualTo(produced.toByteArray());
+    }
+
+    @Test
+    void aCorruptManifestThatNothingCanReplaceIsReported() throws IOException {
+        TieredPartition log = uploaded(3);
+        log.uploadAndDropLocally();
+        log.files.flipBit(log.objects(".manifest").getLast(), 100, 3);
+        log.forgetIndexCopies();
+
+        log.pass(6 * DELETE_DELAY_MS);
+
+        assertThat(findings(log)).contains("REMOTE_OBJECT_MISSING", "may be intact");
+        assertThat(log.objects(".data")).hasSize(3);
+    }
+
+    @Test
+    void aFailedReadOfAManifestIsRepairedBeforeTheNextPass() throws IOException {
+        TieredPartition log = uploaded(3);
+        RunningTier tier = log.runningTier();
+        ObjectAudit hourly =
+                new ObjectAudit(
+                        log.hosted, tier.stored, () -> 0, log.timer, Runnable::run, 3_600_000);
+        log.timer.pass(10_000);
+        hourly.tick();
+        log.timer.pass(10_000);
+        log.files.flipBit(log.objects(".manifest").getLast(), 100, 3);
+        TopicIdPartition id = log.partition.tiered().id();
+        assertThatIOException().isThrownBy(() -> tier.objects.manifest(id, log.remote().version()));
+
+        hourly.tick();
+
+        assertThat(tier.objects.manifest(id, log.remote().version()).end()).isEqualTo(3);
+    }
+
+    @Test
+    void objectsThatAListingOmitsAreReadAtABoundedRate() throws IOException {
         TieredPartition log = uploaded(100);
+        log.listsNoData = true;
         log.gets.clear();
 
         log.pass(30_000);
@@ -248,6 +344,7 @@ class MissingObjectsTest {
         List<String> checked = log.gets.stream().filter(key -> key.endsWith(".data")).toList();
         assertThat(checked).hasSizeLessThanOrEqualTo(30 * 8);
         assertThat(checked.stream().distinct()).hasSize(100);
+        assertThat(findings(log)).isEmpty();
     }
 
     /** Each record is in an object of its own, and still on the local disk. */

@@ -50,6 +50,7 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
+import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.tiering.backup.BackupCipher;
@@ -97,6 +98,12 @@ final class TieredPartition implements MetadataLog {
     /** The keys that were read, in order. */
     final List<String> gets = new ArrayList<>();
 
+    /** The directories that were listed, in order. */
+    final List<String> lists = new ArrayList<>();
+
+    /** Listings omit all data objects. */
+    boolean listsNoData;
+
     /** The sum of all PUTs of data objects. */
     long putBytes;
 
@@ -125,7 +132,7 @@ final class TieredPartition implements MetadataLog {
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final MetadataMachine machine = new MetadataMachine(MetadataImage.EMPTY);
     private final ObjectStore directory = new DirectoryObjectStore(files, STORE);
-    private final HostedPartitions hosted = new HostedPartitions();
+    final HostedPartitions hosted = new HostedPartitions();
     final MemoryBudget memory = new MemoryBudget(200 << 20);
     final Tiering tiering;
 
@@ -291,6 +298,15 @@ final class TieredPartition implements MetadataLog {
         byte[] bytes = new byte[appended.remaining()];
         appended.get(bytes);
         return bytes;
+    }
+
+    RunningTier runningTier() {
+        return tiering.running();
+    }
+
+    /** As after a restart: another manifest takes the place of the present one's copy. */
+    void forgetIndexCopies() {
+        runningTier().objects.copies().keep(partition.tiered().id(), Manifest.empty(NAME, 0));
     }
 
     /** Lets time pass in steps of a tick, and runs all work that becomes due. */
@@ -508,7 +524,10 @@ final class TieredPartition implements MetadataLog {
 
         @Override
         public List<String> list(String prefix, String after) throws IOException {
-            return reached(prefix).list(prefix, after);
+            lists.add(prefix);
+            return reached(prefix).list(prefix, after).stream()
+                    .filter(name -> !listsNoData || !name.endsWith(".data"))
+                    .toList();
         }
 
         @Override

@@ -74,7 +74,7 @@ public interface ObjectStore extends Closeable {
      * must not have both a subdirectory {@code a/} and a name such as {@code a.b} or {@code a-b}.
      *
      * @param directory empty, or ends with a slash
-     * @param after the last name of the previous call; empty at first
+     * @param after only greater names are returned; it need not exist, and is empty at first
      */
     List<String> list(String directory, String after) throws IOException;
 

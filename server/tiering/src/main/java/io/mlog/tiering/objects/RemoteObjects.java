@@ -37,6 +37,7 @@ public final class RemoteObjects implements AutoCloseable {
     private final Gate gate;
     private final String cluster;
     private final TransferBuffers buffers;
+    private final IndexCopies copies;
     private final LongAdder uploadedBytes = new LongAdder();
     private final LongAdder downloadedBytes = new LongAdder();
     private final LongAdder corruptReads = new LongAdder();
@@ -72,7 +73,14 @@ public final class RemoteObjects implements AutoCloseable {
         this(opener, any -> {}, cluster, buffers);
     }
 
+    /** Without copies of manifests and pages. */
     public RemoteObjects(Opener opener, Gate gate, String cluster, TransferBuffers buffers) {
+        this(opener, gate, cluster, buffers, new IndexCopies(() -> 0));
+    }
+
+    public RemoteObjects(
+            Opener opener, Gate gate, String cluster, TransferBuffers buffers, IndexCopies copies) {
+        this.copies = copies;
         this.gate = gate;
         this.opener = opener;
         this.cluster = cluster;
@@ -86,6 +94,10 @@ public final class RemoteObjects implements AutoCloseable {
 
     public TransferBuffers buffers() {
         return buffers;
+    }
+
+    public IndexCopies copies() {
+        return copies;
     }
 
     /** The store. Each write and deletion fails unless {@link #confirm} succeeds. */
@@ -125,20 +137,18 @@ public final class RemoteObjects implements AutoCloseable {
     public Manifest manifest(String owner, TopicIdPartition partition, Version version)
             throws IOException {
         String name = Keys.manifest(version);
-        return decoded(
+        return index(
+                partition,
                 Keys.directory(owner, partition) + name,
-                0,
-                -1,
                 bytes ->
                         RemoteFormat.manifest(bytes)
                                 .filter(it -> it.name().equals(name) && it.isConsistent()));
     }
 
     public Page page(TopicIdPartition partition, Extent page) throws IOException {
-        return decoded(
+        return index(
+                partition,
                 Keys.of(partition, page),
-                0,
-                -1,
                 bytes -> RemoteFormat.page(bytes).filter(it -> it.matches(page)));
     }
 
@@ -148,6 +158,24 @@ public final class RemoteObjects implements AutoCloseable {
                 object.bytes(),
                 object.footerBytes(),
                 bytes -> RemoteFormat.footer(bytes).filter(it -> it.matches(object)));
+    }
+
+    /** Whether a read has failed because the store says that the object does not exist. */
+    public static boolean isMissing(IOException failure) {
+        return failure.getCause() instanceof NoSuchFileException;
+    }
+
+    private <T> T index(
+            TopicIdPartition partition, String key, Function<ByteBuffer, Optional<T>> decode)
+            throws IOException {
+        try {
+            return decoded(key, 0, -1, decode);
+        } catch (IOException failure) {
+            if (failure instanceof CorruptObjectException || isMissing(failure)) {
+                copies.unreadable(partition);
+            }
+            throw failure;
+        }
     }
 
     private <T> T decoded(

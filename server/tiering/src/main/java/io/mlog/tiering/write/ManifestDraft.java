@@ -145,7 +145,9 @@ public final class ManifestDraft {
     private void writePage() throws IOException {
         List<Extent> paged = objects.subList(0, PAGE_OBJECTS);
         String name = Keys.page(version, paged.getFirst().base());
-        store.put(id, name, ObjectStore.Content.of(RemoteFormat.encode(new Page(name, paged))));
+        Page page = new Page(name, paged);
+        store.put(id, name, ObjectStore.Content.of(RemoteFormat.encode(page)));
+        store.copies().keep(id, page);
         pages.add(
                 new Extent(
                         store.cluster(),
@@ -234,6 +236,7 @@ public final class ManifestDraft {
                         List.copyOf(aborting.values()));
         RemoteLog.Oldest oldest = oldest();
         store.put(id, name, ObjectStore.Content.of(RemoteFormat.encode(manifest)));
+        store.copies().keep(id, manifest);
         long uploadedMs =
                 objects.isEmpty() ? clock.millis() : Math.max(newestMs(pages), uploadedMs(objects));
         return new RemoteLog(

@@ -3,12 +3,14 @@ package io.mlog.tiering.write;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.partitions.TieredLog;
 import io.mlog.services.FindingReport;
 import io.mlog.services.Timer;
+import io.mlog.tiering.write.StoredRecords.Depth;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,10 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for missing objects, with one step of {@link StoredRecords} per tick. A leader checks its
- * whole remote log, and a follower the part that it could upload again. When the store's ID is
- * replaced, a new pass begins at once and runs without pauses, because backups wait for it. The
- * queues belong to the timer's thread.
+ * Looks for missing objects in listings, with one step of {@link StoredRecords} per tick. A leader
+ * checks its whole remote log, and a follower the part that it could upload again. When the store's
+ * ID is replaced, a new pass begins at once and runs without pauses, because backups wait for it.
+ * That pass reads the footers, because the objects may have been copied incompletely. The queues
+ * belong to the timer's thread.
  */
 public final class ObjectAudit {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectAudit.class);
@@ -51,7 +54,11 @@ public final class ObjectAudit {
     private boolean busy;
 
     /** With {@code ofPass}, the offsets of the partition before this range have been checked. */
-    private record Range(Partition partition, long from, long to, boolean ofPass) {}
+    private record Range(Partition partition, long from, long to, boolean ofPass, Depth depth) {
+        Range startingAt(long offset) {
+            return new Range(partition, offset, to, ofPass, depth);
+        }
+    }
 
     private record Failure(Range rest, String problem, boolean repeated) {}
 
@@ -94,7 +101,7 @@ public final class ObjectAudit {
                     () -> {
                         busy = false;
                         if (next < range.to) {
-                            queue.add(new Range(range.partition, next, range.to, range.ofPass));
+                            queue.add(range.startingAt(next));
                         }
                         if (!unchecked.isEmpty() && !failures.containsKey(range.partition)) {
                             tick();
@@ -147,7 +154,8 @@ public final class ObjectAudit {
                 boolean leads = partition.writer().leaderEpoch() != PartitionWriter.NOT_LEADING;
                 long from = leads ? 0 : partition.log().logStartOffset();
                 if (!remote.isEmpty() && from < remote.end()) {
-                    pass.add(new Range(partition, from, remote.end(), true));
+                    Depth depth = isReplacedBy(id) ? Depth.FOOTERS : Depth.NAMES;
+                    pass.add(new Range(partition, from, remote.end(), true, depth));
                 }
             }
         }
@@ -160,17 +168,27 @@ public final class ObjectAudit {
             nextRecheckMs = nowMs + RECHECK_MS;
             failures.keySet().removeIf(partition -> hosted.find(partition.name()) != partition);
             unchecked.removeIf(partition -> hosted.find(partition.name()) != partition);
+            Set<TopicIdPartition> unreadable = stored.takeUnreadable();
             for (Partition partition : hosted.all()) {
-                Failure failure = failures.get(partition);
-                if (failure != null) {
-                    rechecks.add(failure.rest);
-                }
-                partition
-                        .tiered()
-                        .missing()
-                        .ifPresent(lost ->
-                                rechecks.add(new Range(partition, lost.from(), lost.to(), false)));
+                planRechecks(partition, unreadable.contains(partition.tiered().id()));
             }
+        }
+    }
+
+    /** With {@code unreadable}, an upload or a reader has failed at a manifest or page. */
+    private void planRechecks(Partition partition, boolean unreadable) {
+        Failure failure = failures.get(partition);
+        if (failure != null) {
+            rechecks.add(failure.rest);
+        }
+        TieredLog.Missing lost = partition.tiered().missing().orElse(null);
+        if (lost != null) {
+            Depth depth = lost.key().endsWith(".data") ? Depth.FOOTERS : Depth.NAMES;
+            rechecks.add(new Range(partition, lost.from(), lost.to(), false, depth));
+        }
+        if (unreadable && failure == null && (lost == null || lost.key().endsWith(".data"))) {
+            long end = partition.tiered().remote().end();
+            rechecks.add(new Range(partition, 0, end, false, Depth.NAMES));
         }
     }
 
@@ -202,8 +220,7 @@ public final class ObjectAudit {
     /** A loss counts only in the present version, so the step is repeated after an upload. */
     private long check(Range range, RemoteLog remote, long from) throws IOException {
         TieredLog replica = range.partition.tiered();
-        StoredRecords.Checked checked =
-                stored.step(replica, remote, from, range.to, StoredRecords.Depth.FOOTERS);
+        StoredRecords.Checked checked = stored.step(replica, remote, from, range.to, range.depth);
         boolean outdated = !replica.remote().version().equals(remote.version());
         return checked.missing() != null && outdated ? from : checked.end();
     }

@@ -1,6 +1,7 @@
 package io.mlog.tiering.write;
 
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.TieredLog;
 import io.mlog.partitions.TieredLog.Missing;
 import io.mlog.records.BatchHeader;
@@ -10,41 +11,51 @@ import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import io.mlog.storage.remote.Manifest;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.storage.remote.Page;
 import io.mlog.tiering.objects.DataObject;
+import io.mlog.tiering.objects.IndexCopies;
 import io.mlog.tiering.objects.Keys;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that the store has the objects of a remote log, by reading its manifest, pages and
- * footers, and on request the records. Any replica that has the batches of a missing or corrupt
- * data object uploads it again under the same key, which needs no change of the metadata. Other
- * losses are noted in the replica's {@link TieredLog}. Any thread; blocks.
+ * Checks that the store has the objects of a remote log, by reading its manifest and pages, and by
+ * listing or reading its data objects. Any replica that has the bytes of a missing or corrupt
+ * object uploads it again under the same key, which needs no change of the metadata. Other losses
+ * are noted in the replica's {@link TieredLog}. Any thread; blocks.
  */
 public final class StoredRecords {
     private static final Logger LOG = LoggerFactory.getLogger(StoredRecords.class);
 
-    /** One step checks at most this many data objects, and uploads at most one. */
-    private static final int STEP_OBJECTS = 8;
+    /** One step reads this many data objects or listings at most, and uploads at most one. */
+    private static final int STEP_READS = 8;
 
     private final RemoteObjects objects;
     private final BooleanSupplier hasIdentity;
 
     /** How much of a data object is read. */
     enum Depth {
+        /** Nothing of a listed object, because a read keeps it in an expensive storage class. */
+        NAMES,
         FOOTERS,
         RECORDS
     }
 
     /** The offset at which a check continues, and the object before it if that is missing. */
     record Checked(long end, @Nullable Missing missing) {}
+
+    private interface Read<T> {
+        T run() throws IOException;
+    }
 
     /** Without {@code hasIdentity}, a store that lacks a manifest may be the wrong store. */
     public StoredRecords(RemoteObjects objects, BooleanSupplier hasIdentity) {
@@ -77,16 +88,25 @@ public final class StoredRecords {
         return Math.min(offset, to);
     }
 
+    /** See {@link IndexCopies#takeUnreadable}. */
+    Set<TopicIdPartition> takeUnreadable() {
+        return objects.copies().takeUnreadable();
+    }
+
     /** Checks the next few objects. {@code from} is in the remote log, and below {@code to}. */
     Checked step(TieredLog replica, RemoteLog remote, long from, long to, Depth depth)
             throws IOException {
         objects.confirm();
         Checked checked = check(replica, remote, from, to, depth);
-        // The objects of an earlier version may have been collected, which is no loss.
-        if (checked.missing == null || replica.remote().version().equals(remote.version())) {
+        if (checked.missing == null || isCurrent(replica, remote)) {
             note(replica, remote, from, checked);
         }
         return checked;
+    }
+
+    /** The objects of an earlier version may have been collected, which is no loss. */
+    private static boolean isCurrent(TieredLog replica, RemoteLog remote) {
+        return replica.remote().version().equals(remote.version());
     }
 
     /** Keeps the first run of adjacent missing objects, so that one deletion can pass them all. */
@@ -103,7 +123,7 @@ public final class StoredRecords {
                     || found.from() < known.from()
                     || found.rewritable() != known.rewritable()) {
                 LOG.warn(
-                        "the object {} with offsets {} to {} of {} is missing from the remote store",
+                        "the object {} with offsets {} to {} of {} is missing from the remote store, or corrupt",
                         found.key(),
                         found.from(),
                         found.to() - 1,
@@ -118,43 +138,59 @@ public final class StoredRecords {
 
     private Checked check(TieredLog replica, RemoteLog remote, long from, long to, Depth depth)
             throws IOException {
+        TopicIdPartition id = replica.id();
+        String name = Keys.manifest(remote.version());
         Manifest manifest;
         try {
-            manifest = objects.manifest(replica.id(), remote.version());
+            manifest =
+                    readIndex(replica, remote, name, () -> objects.manifest(id, remote.version()));
         } catch (IOException failure) {
-            requireMissing(failure);
-            String key =
-                    Keys.directory(objects.cluster(), replica.id())
-                            + Keys.manifest(remote.version());
-            return new Checked(
-                    remote.end(),
-                    new Missing(key, remote.start(), remote.end(), hasIdentity.getAsBoolean()));
+            String key = Keys.directory(objects.cluster(), id) + name;
+            Missing all =
+                    new Missing(key, remote.start(), remote.end(), hasIdentity.getAsBoolean());
+            return lostIndex(replica, remote, from, new Checked(remote.end(), all), failure);
+        }
+        if (isCurrent(replica, remote)) {
+            objects.copies().keep(id, manifest);
         }
         int index = Extent.firstAfter(manifest.pages(), from);
         List<Extent> listed = manifest.objects();
         if (index < manifest.pages().size()) {
             Extent page = manifest.pages().get(index);
             try {
-                listed = objects.page(replica.id(), page).objects();
+                listed = page(replica, remote, page).objects();
             } catch (IOException failure) {
-                requireMissing(failure);
-                return missing(replica, page);
+                return lostIndex(replica, remote, from, missing(replica, page), failure);
             }
         }
         List<Extent> next =
-                listed.stream()
-                        .filter(each -> each.end() > from && each.base() < to)
-                        .limit(STEP_OBJECTS)
-                        .toList();
+                listed.stream().filter(each -> each.end() > from && each.base() < to).toList();
         if (next.isEmpty()) {
             throw new IOException(
                     "the manifest " + manifest.name() + " does not list offset " + from);
         }
+        return checkData(replica, remote, next, from, to, depth);
+    }
+
+    private Checked checkData(
+            TieredLog replica, RemoteLog remote, List<Extent> next, long from, long to, Depth depth)
+            throws IOException {
+        Listing listing = new Listing(objects, replica.id());
+        int reads = 0;
+        long end = from;
         for (Extent object : next) {
+            if (reads + listing.requests() >= STEP_READS) {
+                break;
+            }
+            end = object.end();
             if (hidesRecords(replica, remote, object, Math.max(from, object.base()))) {
                 return missing(replica, object);
             }
+            if (depth == Depth.NAMES && listing.contains(object)) {
+                continue;
+            }
             try {
+                reads++;
                 read(replica, object, from, to, depth);
                 continue;
             } catch (CorruptObjectException corrupt) {
@@ -178,7 +214,64 @@ public final class StoredRecords {
             read(replica, object, from, to, depth);
             return new Checked(object.end(), null);
         }
-        return new Checked(next.getLast().end(), null);
+        return new Checked(end, null);
+    }
+
+    /** A page of another cluster gets no copy, because this cluster cannot upload it again. */
+    private Page page(TieredLog replica, RemoteLog remote, Extent extent) throws IOException {
+        Read<Page> read = () -> objects.page(replica.id(), extent);
+        if (!extent.owner().equals(objects.cluster())) {
+            return read.run();
+        }
+        Page page = readIndex(replica, remote, extent.name(), read);
+        objects.copies().keep(replica.id(), page);
+        return page;
+    }
+
+    /**
+     * Reads a manifest or page, and repairs it from this broker's copy. A missing one is left to a
+     * rewrite if that is possible, because the data objects are often missing too.
+     */
+    private <T> T readIndex(TieredLog replica, RemoteLog remote, String name, Read<T> read)
+            throws IOException {
+        try {
+            return read.run();
+        } catch (IOException failure) {
+            boolean repairs =
+                    failure instanceof CorruptObjectException
+                            || (RemoteObjects.isMissing(failure) && !canRewrite(replica, remote));
+            ByteBuffer copy = objects.copies().find(replica.id(), name).orElse(null);
+            if (!repairs
+                    || copy == null
+                    || !isCurrent(replica, remote)
+                    || !hasIdentity.getAsBoolean()) {
+                throw failure;
+            }
+            objects.put(replica.id(), name, ObjectStore.Content.of(copy));
+            LOG.warn(
+                    "an object of {} was uploaded again: {}", replica.name(), failure.getMessage());
+            return read.run();
+        }
+    }
+
+    private static boolean canRewrite(TieredLog replica, RemoteLog remote) {
+        return replica.policy().uploads()
+                && (replica.policy().keptLocally()
+                        || replica.hasUploaded(remote, remote.start(), remote.end()));
+    }
+
+    /**
+     * A corrupt manifest or page is noted like a missing one, so that the leader rewrites the
+     * remote log. The check still fails, because the next read may return the right bytes.
+     */
+    private Checked lostIndex(
+            TieredLog replica, RemoteLog remote, long from, Checked loss, IOException failure)
+            throws IOException {
+        if (failure instanceof CorruptObjectException && isCurrent(replica, remote)) {
+            note(replica, remote, from, loss);
+        }
+        requireMissing(failure);
+        return loss;
     }
 
     /**
@@ -213,7 +306,7 @@ public final class StoredRecords {
 
     /** The store is confirmed again, because it may have been unmounted during the check. */
     private void requireMissing(IOException failure) throws IOException {
-        if (!(failure.getCause() instanceof NoSuchFileException)) {
+        if (!RemoteObjects.isMissing(failure)) {
             throw failure;
         }
         objects.confirm();
