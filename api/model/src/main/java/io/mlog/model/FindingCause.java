@@ -31,6 +31,7 @@ public enum FindingCause {
     // Disks
     DISK_FULL,
     DISK_STALLED,
+    DISK_SLOW,
     OFFLINE_REPLICAS,
     DAMAGED_LOG,
     LOG_REPAIRED,

@@ -102,6 +102,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 ShareAcknowledge.Request,
                 ShareFetch.Request,
                 ShareGroupHeartbeat.Request,
+                ReportSlowDisk.Request,
                 StartBalance.Request {
     /** The class of the response to a successful request. */
     Class<R> responseType();

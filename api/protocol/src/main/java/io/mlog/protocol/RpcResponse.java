@@ -98,6 +98,7 @@ public sealed interface RpcResponse extends Message
                 ShareAcknowledge.Response,
                 ShareFetch.Response,
                 ShareGroupHeartbeat.Response,
+                ReportSlowDisk.Response,
                 StartBalance.Response {
     /** The {@code type} field, such as {@code ProduceResponse}. */
     @Override

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.life.ClusterMembers;
 import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.topics.ProducerIds;
@@ -36,6 +37,7 @@ final class LocalBroker implements BrokerService {
     private final DiskSpace disk;
     private final SelfCheck selfCheck;
     private final Features features;
+    private final DiskHealth diskHealth;
 
     LocalBroker(
             LiveConfig live,
@@ -49,6 +51,7 @@ final class LocalBroker implements BrokerService {
             SelfCheck selfCheck,
             Features features) {
         this.features = features;
+        this.diskHealth = features.service(DiskHealth.class);
         this.config = live.now();
         this.live = live;
         this.brokerId = brokerId;
@@ -130,6 +133,11 @@ final class LocalBroker implements BrokerService {
     @Override
     public Health health() {
         return selfCheck.health();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> slowDiskReported(int sender, boolean avoid) {
+        return diskHealth.slowDiskReported(sender, avoid);
     }
 
     @Override

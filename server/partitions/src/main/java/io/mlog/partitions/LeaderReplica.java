@@ -9,6 +9,7 @@ import io.mlog.core.replication.LeaderState;
 import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.LogComparison;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.core.replication.SlowDisks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -83,6 +84,7 @@ final class LeaderReplica implements Role {
                         replica.highWatermark(),
                         replica.context().isrLimits(),
                         replica.nowMs());
+        leadership.avoid(replica.slowDisks().avoided());
         leadership.deletedBefore(replica.tiered().startOffset());
         replica.flushUnlessSafe();
         logMoved();
@@ -136,6 +138,7 @@ final class LeaderReplica implements Role {
     }
 
     void tick(long controllerSilentMs) {
+        leadership.avoid(replica.slowDisks().avoided());
         leadership.tick(controllerSilentMs, replica.nowMs());
         decided();
     }
@@ -169,6 +172,11 @@ final class LeaderReplica implements Role {
         return disk == Verdict.STALLED || view.canSpare(view.leader())
                 ? view.resignation()
                 : Optional.empty();
+    }
+
+    /** See {@link SlowDisks#resignation}. Any thread; takes no lock. */
+    Optional<IsrProposal> resignation(SlowDisks disks) {
+        return disks.resignation(seen);
     }
 
     /** Applies the decisions of {@link LeaderState}. */

@@ -5,6 +5,7 @@ import io.mlog.core.producer.SavedProducer;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.core.replication.SlowDisks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -269,6 +270,17 @@ public final class Partition implements FetchTarget {
                     follower.fetchable();
                 }
             });
+        }
+    }
+
+    /**
+     * Takes what is known about slow disks; called repeatedly while there is one. A leader with a
+     * slow disk resigns if it can. Any thread; takes no lock, like {@link #disk}.
+     */
+    public void slowDisks(SlowDisks disks, IsrProposals proposals) {
+        replica.slowDisks(disks);
+        if (replica.role() instanceof LeaderReplica leader) {
+            leader.resignation(disks).ifPresent(wish -> proposals.propose(name(), topicId(), wish));
         }
     }
 

@@ -5,6 +5,7 @@ import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.HighWatermark;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.LinkView;
+import io.mlog.core.replication.SlowDisks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -57,6 +58,7 @@ final class ReplicaState {
     private volatile Role role = LeaderlessReplica.FOR_METADATA;
     private volatile @Nullable Stopped stopped;
     private volatile Verdict disk = Verdict.SOUND;
+    private volatile SlowDisks slowDisks = SlowDisks.NONE;
     private volatile PartitionSettings settings;
     private volatile LinkView link = LinkView.Writable.UNLINKED;
     private volatile boolean countedOn;
@@ -377,6 +379,15 @@ final class ReplicaState {
 
     void disk(Verdict next) {
         disk = next;
+    }
+
+    /** The slow disks of the cluster. Any thread. */
+    SlowDisks slowDisks() {
+        return slowDisks;
+    }
+
+    void slowDisks(SlowDisks next) {
+        slowDisks = next;
     }
 
     /** The configuration in force. Any thread. */

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.core.replication.SlowDisks;
 import io.mlog.model.Acks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,21 @@ class BadDiskTest extends ThreeReplicas {
 
         disk(leader, STALLED);
         assertThat(proposed).containsExactly(new IsrProposal(1, 1, List.of(new IsrMember(2, 20))));
+    }
+
+    @Test
+    void aLeaderWithASlowDiskResignsAndAFollowerWithOneKeepsFetching() {
+        all(1, 1, 2, 1, 2, 3);
+        IsrProposals sent = (name, topicId, wish) -> proposed.add(wish);
+
+        second.partition.slowDisks(new SlowDisks(Set.of(2), Set.of(1, 3)), sent);
+        assertThat(second.partition.position()).isPresent();
+        assertThat(proposed).isEmpty();
+
+        leader.partition.slowDisks(new SlowDisks(Set.of(1), Set.of(2, 3)), sent);
+        assertThat(proposed)
+                .containsExactly(
+                        new IsrProposal(1, 1, List.of(new IsrMember(2, 20), new IsrMember(3, 30))));
     }
 
     /** The system keeps writers waiting, too, and the append holds the partition's lock. */

@@ -4,11 +4,12 @@ import io.mlog.inspection.Inspections;
 import io.mlog.model.ResourceType;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeDisk;
+import io.mlog.protocol.ReportSlowDisk;
 import io.mlog.protocol.StartBalance;
 import io.mlog.services.Caller;
 import io.mlog.services.Services;
 
-/** DescribeBalance, StartBalance and DescribeDisk. */
+/** DescribeBalance, StartBalance, DescribeDisk and ReportSlowDisk. */
 record BalanceHandler(Services services, Inspections inspections) {
 
     void addTo(RequestHandlers requests) {
@@ -17,7 +18,14 @@ record BalanceHandler(Services services, Inspections inspections) {
                 .on(
                         DescribeDisk.Request.class,
                         (request, call) ->
-                                call.answerWhenDone(inspections.disk(request), disk -> disk));
+                                call.answerWhenDone(inspections.disk(request), disk -> disk))
+                .on(ReportSlowDisk.Request.class, this::slowDisk);
+    }
+
+    private void slowDisk(ReportSlowDisk.Request request, Call call) {
+        call.answerWhenDone(
+                services.broker().slowDiskReported(request.brokerId(), request.avoid()),
+                ReportSlowDisk.Response::new);
     }
 
     private void describe(Call call) {

@@ -92,6 +92,7 @@ import io.mlog.protocol.ReadReplica;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RecopyLink;
 import io.mlog.protocol.ReleaseClaim;
+import io.mlog.protocol.ReportSlowDisk;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.ReverseLink;
 import io.mlog.protocol.RpcRequest;
@@ -263,6 +264,7 @@ final class RpcAccess {
                     ScrubReplicas.Request _,
                     StartBalance.Request _,
                     ReleaseClaim.Request _,
+                    ReportSlowDisk.Request _,
                     RestoreCluster.Request _,
                     ReassignPartitions.Request _ ->
                     caller.requireCluster(ALTER);

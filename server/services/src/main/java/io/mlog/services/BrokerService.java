@@ -66,6 +66,16 @@ public interface BrokerService {
     /** The health of this broker. */
     Health health();
 
+    /**
+     * Takes another broker's report that its disk is slow, and returns whether this broker's disk
+     * is healthy.
+     *
+     * @param avoid whether that broker is to stay out of the ISRs that can do without it
+     */
+    default CompletableFuture<Boolean> slowDiskReported(int brokerId, boolean avoid) {
+        return CompletableFuture.completedFuture(false);
+    }
+
     /** Whether requests for unknown topics may create them. */
     boolean autoCreateTopics();
 

@@ -3,11 +3,13 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.disk.FailingFileStore;
 import io.mlog.systemtests.disk.FailingFileStore.State;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.harness.SteadyWriter;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +75,59 @@ class BadDiskTest {
             assertThat(topic.judge(LIMIT)).isEmpty();
         }
         assertThatAReadOnlyDiskEndsTheBroker();
+    }
+
+    /** The return takes most of a minute, so only the slow run waits for it. */
+    @Test
+    @Tag("scaled")
+    @Timeout(300)
+    void aBrokerWithASlowDiskHandsOverItsLeadershipsAndIsNamed() throws Exception {
+        try (ObservedTopic topic = ObservedTopic.create(cluster, "orders", NODES)) {
+            SteadyWriter writer = topic.write(new KafkaSink(cluster.addresses(), "orders"), EVERY);
+            int node = view.awaitController(LIMIT, 1);
+            int other = node % NODES + 1;
+            writer.awaitProgress(LIMIT);
+
+            become(node, State.SLOW);
+
+            awaitLeads(other, node, 0);
+            for (int partition = 0; partition < NODES; partition++) {
+                int index = partition;
+                Await.until(LIMIT, "an ISR of two", () -> view.inSync(other, "orders", index) == 2);
+            }
+            Await.until(
+                    LIMIT, "another controller", () -> view.awaitController(LIMIT, other) != node);
+            writer.awaitProgress(LIMIT);
+            assertThat(findings(node))
+                    .contains("DISK_SLOW", cluster.node(node).dataDir() + " is slow");
+
+            if (Scale.of(0, 1) == 1) {
+                become(node, State.SOUND);
+                cluster.awaitConvergedExceptIsrs();
+                Await.until(
+                        LIMIT.multipliedBy(2),
+                        "full ISRs",
+                        () -> view.isAllInSync(other, "orders"));
+                awaitLeads(other, node, 1);
+                assertThat(topic.judge(LIMIT)).isEmpty();
+                assertThatNothingMovesIfAllDisksAreSlow();
+            }
+            assertThat(topic.violations()).isEmpty();
+        }
+    }
+
+    private void assertThatNothingMovesIfAllDisksAreSlow() throws Exception {
+        for (int node : cluster.nodes()) {
+            become(node, State.SLOW);
+        }
+        for (int node : cluster.nodes()) {
+            Await.until(LIMIT, "a finding", () -> findings(node).contains("keeps its leaderships"));
+        }
+        assertThat(view.isAllInSync(1, "orders")).isTrue();
+    }
+
+    private String findings(int node) throws Exception {
+        return JsonRpc.call(cluster.node(node).rpcPort(), "{\"id\":1,\"type\":\"ListFindings\"}");
     }
 
     private void assertThatAReadOnlyDiskEndsTheBroker() throws Exception {

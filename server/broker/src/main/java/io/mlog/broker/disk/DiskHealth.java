@@ -5,27 +5,36 @@ import io.mlog.broker.replica.Replication;
 import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.replication.DiskComparison;
+import io.mlog.core.replication.DiskPace;
+import io.mlog.core.replication.DiskPace.Speed;
 import io.mlog.core.replication.DiskTrust;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.SlowDisks;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.FencingRecordService.From;
+import io.mlog.model.FindingCause;
+import io.mlog.model.PeerId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.IsrProposals;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.flush.RunningWrites;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.ScheduledTimer;
 import io.mlog.storage.DataDirectory;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Prevents that a bad disk of this broker delays other brokers: while the disk takes no writes,
  * they take over its leaderships where they can, and commit without this broker where enough
- * replicas are left. It returns by itself when the disk recovers.
+ * replicas are left. The same applies to a disk that stays slow while theirs are healthy. The
+ * broker returns by itself when the disk recovers.
  *
  * <p>Checks the disk every half second, on its own thread. That thread neither takes a partition's
  * lock nor touches the disk, since it might then have to wait for the disk too.
@@ -44,8 +53,14 @@ public final class DiskHealth implements Feature {
     private final ScheduledTimer timer;
     private final IsrProposals proposals;
     private final DiskTrust trust;
+    private final int self;
+    private final DiskPace pace;
+    private final DiskComparison comparison;
+    private final SlowDiskReports reports;
     private CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
     private volatile Verdict verdict = Verdict.SOUND;
+    private volatile Speed speed = Speed.UNCERTAIN;
+    private volatile SlowDisks disks = SlowDisks.NONE;
 
     /** Starts to check the disk. */
     public DiskHealth(FeatureContext broker, Replication replication) {
@@ -59,12 +74,50 @@ public final class DiskHealth implements Feature {
         this.timer = broker.workers().timer("mlog-disk-health");
         this.proposals = new IsrProposalSender(broker.self(), log, timer);
         this.trust = new DiskTrust(timer.nowMs());
+        this.self = broker.self().brokerId();
+        this.pace = new DiskPace(timer.nowMs());
+        this.comparison = new DiskComparison(self);
+        this.reports = new SlowDiskReports(broker, comparison, timer);
         timer.every(LOOK_MS, this::look);
     }
 
     /** The state of the disk. Any thread. */
     public Verdict verdict() {
         return verdict;
+    }
+
+    /** See {@link io.mlog.services.BrokerService#slowDiskReported}. Any thread. */
+    public CompletableFuture<Boolean> slowDiskReported(int sender, boolean avoid) {
+        CompletableFuture<Boolean> healthy = new CompletableFuture<>();
+        timer.after(
+                0,
+                () -> {
+                    if (avoid && sender != self && log.image().brokers().containsKey(sender)) {
+                        comparison.avoid(sender, timer.nowMs());
+                        // The sender may resign as soon as it has the response.
+                        if (!disks.avoided().contains(sender)) {
+                            avoidSlowDisks();
+                        }
+                    }
+                    healthy.complete(speed == Speed.HEALTHY && !directory.diskSpace().full());
+                });
+        return healthy;
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        boolean avoided = disks.avoided().contains(self);
+        if (avoided || speed == Speed.SLOW) {
+            report.broker(
+                    FindingReport.Level.WARNING,
+                    FindingCause.DISK_SLOW,
+                    "The disk of %s is slow: its writes have kept taking more than a second. %s Check the device, for example with iostat -x 1."
+                            .formatted(
+                                    directory.root().toAbsolutePath(),
+                                    avoided
+                                            ? "Until the disk has stayed healthy, the broker gives up its leaderships and leaves the ISRs, wherever enough healthy replicas are in sync."
+                                            : "The broker keeps its leaderships, because no other broker is known to have a healthy disk."));
+        }
     }
 
     private void look() {
@@ -80,9 +133,41 @@ public final class DiskHealth implements Feature {
             // Other brokers lead by now: clients that wait here are to go there.
             records.cutOff(From.DISK, this::mayBeLedElsewhere, waitsForNothing());
         }
+        speed = pace.look(writes.oldest(), timer.nowMs());
+        comparison.measured(speed);
+        reports.sendIfDue();
+        avoidSlowDisks();
         if (now == Verdict.STALLED) {
-            leaveMetadata();
+            leaveMetadata(_ -> true);
+        } else if (!disks.heirs().isEmpty()) {
+            leaveMetadata(this::isHeir);
         }
+    }
+
+    private void avoidSlowDisks() {
+        SlowDisks before = disks;
+        SlowDisks now = comparison.disks(timer.nowMs());
+        disks = now;
+        if (!now.avoided().isEmpty() || !before.avoided().isEmpty()) {
+            hosted.all().forEach(partition -> partition.slowDisks(now, proposals));
+        }
+        if (now.avoided().contains(self) && !before.avoided().contains(self)) {
+            LOG.warn(
+                    "the disk of {} has been slow for {} ms: leadership moves to brokers with healthy disks where enough replicas are in sync",
+                    directory.root(),
+                    DiskPace.OBSERVE_MS);
+        } else if (before.avoided().contains(self) && !now.avoided().contains(self)) {
+            LOG.info(
+                    "the disk of {} is no longer slow: this broker is returning to service",
+                    directory.root());
+        }
+    }
+
+    private boolean isHeir(PeerId voter) {
+        return log.image()
+                .broker(voter.nodeId())
+                .filter(broker -> disks.heirs().contains(broker.id()))
+                .isPresent();
     }
 
     private void changed(Verdict now) {
@@ -125,9 +210,10 @@ public final class DiskHealth implements Feature {
     }
 
     /** A metadata leader commits only entries that its own disk has taken, so it hands over. */
-    private void leaveMetadata() {
+    private void leaveMetadata(Predicate<PeerId> suitable) {
         if (transfer.isDone() && quorum.quorumLeadership().leading()) {
             MetadataHeir.find(log, quorum)
+                    .filter(suitable)
                     .ifPresent(heir -> {
                         LOG.warn("transferring the controller role to {}", heir.nodeId());
                         transfer = quorum.transferLeadership(heir);

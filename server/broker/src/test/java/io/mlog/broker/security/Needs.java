@@ -207,7 +207,7 @@ final class Needs {
                             "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance CountServed DescribeLinkedPartitions DescribeDisk",
                             "DESCRIBE CLUSTER"),
                     row(
-                            "AdoptStore VerifyLink AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
+                            "AdoptStore VerifyLink AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReportSlowDisk ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("AlterLink CreateLink DeleteLink RecopyLink", "ALTER CLUSTER"),
                     row("SwitchLink", "ALTER CLUSTER"),

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class LeaderState {
     private boolean proposalOpen;
     private long proposedMs;
     private long earliestHandOverMs;
+    private Set<Integer> avoided = Set.of();
     private Optional<IsrProposal> toSend = Optional.empty();
 
     /**
@@ -199,6 +201,11 @@ public final class LeaderState {
     public boolean retains(int brokerId, long offset) {
         FollowerProgress follower = find(brokerId);
         return follower != null && follower.logStartOffset() <= offset;
+    }
+
+    /** Takes the brokers whose disks are slow; see {@link SlowDisks#avoided}. */
+    public void avoid(Set<Integer> brokers) {
+        avoided = brokers;
     }
 
     /** A newer image, of this same leader epoch; an older one is not obeyed. */
@@ -372,9 +379,23 @@ public final class LeaderState {
      * time stays: without it the others would be too few to be handed the partition.
      */
     private boolean wishes(FollowerProgress follower, long now) {
-        return deserves(follower, now)
+        return (deserves(follower, now) && !isSpared(follower, now))
                 || (follower.catchesUp(safeOffset, limits, now) && deserving(now) < view.minIsr())
                 || (follower.isLiveMember() && isCutOff(limits.lagTimeMs() / 2, now));
+    }
+
+    /** Whether the follower's disk is slow, and enough members with other disks keep up. */
+    private boolean isSpared(FollowerProgress follower, long now) {
+        if (avoided.isEmpty() || !avoided.contains(follower.brokerId())) {
+            return false;
+        }
+        int others = avoided.contains(self.brokerId()) ? 0 : 1;
+        for (FollowerProgress each : followers) {
+            if (each.committed() && !avoided.contains(each.brokerId()) && deserves(each, now)) {
+                others++;
+            }
+        }
+        return others >= view.minIsr();
     }
 
     private boolean deserves(FollowerProgress follower, long now) {

@@ -51,7 +51,8 @@ final class PublicApi {
                     io\\.mlog\\.(client\\.(Replay|TopicRates)
                     | model\\.(InternalTopic|ReplayGroups)
                     | protocol\\.(text\\..*|JsonErrors|JsonTree|RecordField)
-                    | protocol\\.(AcceptCorruption|DescribeClock|ReadReplica|ScrubReplicas)
+                    | protocol\\.(AcceptCorruption|DescribeClock|ReadReplica)
+                    | protocol\\.(ReportSlowDisk|ScrubReplicas)
                     | protocol\\.tls\\.(Pem|WrongPasswordException))(\\$.*)?
                     """,
                     Pattern.COMMENTS);

@@ -24,6 +24,8 @@ public final class FailingFileStore extends OverRealFiles {
         FULL,
         /** What is written stays in memory, and no force comes to its end. */
         STALLED,
+        /** Every force takes two seconds. */
+        SLOW,
         /** The system has made it read-only after an error. */
         READ_ONLY
     }
@@ -56,14 +58,15 @@ public final class FailingFileStore extends OverRealFiles {
 
     private void change(Path path) throws IOException {
         switch (state()) {
-            case SOUND, STALLED -> {}
+            case SOUND, STALLED, SLOW -> {}
             case FULL -> throw new NoSpaceException("no space left to write " + path);
             case READ_ONLY -> throw new IOException(path + ": Read-only file system");
         }
     }
 
     private void force(Path path) throws IOException {
-        while (state() == State.STALLED) {
+        long slowEnd = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+        while (state() == State.STALLED || (state() == State.SLOW && System.nanoTime() < slowEnd)) {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MS);
             } catch (InterruptedException e) {
