@@ -319,7 +319,9 @@ public final class PartitionMaintenance implements FlushTarget {
         if (corrupt.isEmpty()) {
             return notCompacted();
         }
-        return notCompacted().isEmpty() ? corrupt : notCompacted() + ". " + replica.repair().state();
+        return notCompacted().isEmpty()
+                ? corrupt
+                : notCompacted() + ". " + replica.repair().state();
     }
 
     /** Why the log is not compacted although it should be; empty when it can be. */

@@ -302,7 +302,7 @@ public final class ReplicaRepair {
     }
 
     /** What the repair of a corrupt log is doing. */
-String state() {
+    String state() {
         RepairResult result = result().orElse(null);
         if (result == null || (result.missing().isEmpty() && result.obstacle().isEmpty())) {
             return "The broker is repairing it";

@@ -132,7 +132,9 @@ final class RequestAccessTest {
                 }
             }
             for (Row row : Needs.JSON) {
-                if (!row.request().equals("AlterAcls")) {
+                if (row.needs().contains("CLUSTER_ACTION CLUSTER")) {
+                    assertThat(send(open, jsonOf(row))).contains("CLUSTER_AUTHORIZATION_FAILED");
+                } else if (!row.request().equals("AlterAcls")) {
                     assertThat(send(open, jsonOf(row))).doesNotContain("AUTHORIZATION_FAILED");
                 }
             }
