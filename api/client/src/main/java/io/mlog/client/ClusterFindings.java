@@ -46,7 +46,7 @@ final class ClusterFindings {
     /** Whether the finding says something that the description of a topic does not show. */
     static boolean isOfFeature(Finding finding) {
         return !isOfOutage(finding)
-                && !OF_LEADERS.contains(finding.cause())
+                && !finding.cause().equals("OPEN_TRANSACTION")
                 && !OF_METADATA.contains(finding.cause());
     }
 

@@ -83,7 +83,10 @@ final class PartitionWhy {
     static boolean isWell(DescribeTopic.Partition partition, DescribeCluster.Response cluster) {
         return partition.leaderNodeId().isPresent()
                 && partition.isr().size() == partition.replicas().size()
-                && partition.log().filter(DescribeTopic.Log::online).isPresent()
+                && partition
+                        .log()
+                        .filter(log -> log.online() && log.problem().isEmpty())
+                        .isPresent()
                 && cluster.nodes().stream()
                         .filter(node -> partition.replicas().contains(node.id()))
                         .allMatch(PartitionWhy::isWell);

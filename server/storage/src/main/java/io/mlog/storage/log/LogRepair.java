@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Replaces the corrupt segments of a log, and reads its intact batches for the repair of other
@@ -55,7 +56,9 @@ public final class LogRepair {
     private final SavedBatches saved;
     private final AtomicLong replacements = new AtomicLong();
 
-    /** The segments that the last attempt has read. */
+    /**
+     * The segments that were read since the last attempt began. A lost update costs another read.
+     */
     private volatile List<SurveyedSegment> surveys = List.of();
 
     private long surveyedReports = -1;
@@ -82,6 +85,7 @@ public final class LogRepair {
         boolean reuse =
                 loss == Loss.REPORT
                         && reports == surveyedReports
+                        && surveys.stream().noneMatch(each -> each.intact().unreadable())
                         && ++attempts % ATTEMPTS_PER_SURVEY != 0;
         surveyedReports = reports;
         roll = replica.roll();
@@ -172,10 +176,7 @@ public final class LogRepair {
         int cuts = segment.cuts();
         BatchBoundary end = end(segment);
         for (SurveyedSegment known : reuse ? surveys : List.<SurveyedSegment>of()) {
-            if (known.segment() == segment
-                    && known.cuts() == cuts
-                    && known.end().equals(end)
-                    && !known.intact().unreadable()) {
+            if (known.segment() == segment && known.cuts() == cuts && known.end().equals(end)) {
                 return known;
             }
         }
@@ -258,7 +259,7 @@ public final class LogRepair {
                         && failure.code() != ErrorCode.STORAGE_ERROR) {
                     throw failure;
                 }
-                SurveyedSegment survey = surveyWith(next).orElseThrow(() -> failure);
+                SurveyedSegment survey = surveyWith(next);
                 Segment segment = hold(survey.segment());
                 try {
                     ByteBuffer batches = read(segment.file(), survey.intact(), next, room);
@@ -286,13 +287,25 @@ public final class LogRepair {
         }
     }
 
-    private Optional<SurveyedSegment> surveyWith(long offset) {
-        log.health().check();
-        return surveys.stream()
-                .filter(each -> each.segment().baseOffset() <= offset)
-                .filter(each -> offset < each.end().offset())
-                .filter(each -> log.isUnchanged(each.segment(), each.cuts()))
-                .findFirst();
+    private SurveyedSegment surveyWith(long offset) throws IOException {
+        Segment[] list = log.segments().list();
+        Segment segment = hold(list[Math.max(0, LogSegments.floor(list, offset))]);
+        try {
+            SurveyedSegment survey = survey(segment, true);
+            if (survey.end().offset() <= offset) {
+                throw new RepairedSegment.Outdated();
+            }
+            if (!surveys.contains(survey)) {
+                surveys =
+                        Stream.concat(
+                                        surveys.stream().filter(each -> each.segment() != segment),
+                                        Stream.of(survey))
+                                .toList();
+            }
+            return survey;
+        } finally {
+            segment.release();
+        }
     }
 
     /** Reads the files {@code OFFSET-cut-N.log} as {@link BatchSource.Reader#read} describes. */

@@ -194,7 +194,7 @@ final class RepairAttempt {
             throw new RepairedSegment.Outdated();
         }
         if (replaceStart(all, compactedEnd)) {
-            return List.of();
+            left.clear();
         }
         for (SurveyedSegment each : left) {
             for (Run hole : each.holes(copies.startOffset())) {

@@ -23,6 +23,10 @@ final class RepairedSegment implements Copies.Sink, AutoCloseable {
     /** The log or a source has changed during the attempt. */
     static final class Outdated extends IOException {
         private static final long serialVersionUID = 1L;
+
+        Outdated() {
+            super("the log has changed");
+        }
     }
 
     /** Passes the batches of a range to the new segment. */

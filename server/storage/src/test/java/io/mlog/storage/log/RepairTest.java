@@ -153,7 +153,7 @@ final class RepairTest {
             zero(first, 2);
             zero(second, 6);
             flip(second, 3, 7);
-            repair(second, REPORT);
+            second.log.scrubAll(300, _ -> {});
 
             assertThat(repair(first, REPORT, source(IN_SYNC, second)).missing()).isEmpty();
             assertThat(repair(second, REPORT, source(IN_SYNC, first)).missing()).isEmpty();

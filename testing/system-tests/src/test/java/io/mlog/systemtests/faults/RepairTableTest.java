@@ -234,6 +234,8 @@ final class RepairTableTest {
                                 .anyMatch(each ->
                                         each.contains(
                                                 "offsets 2. To give them up, run mlog topic accept-loss lost --partition 0")));
+        assertThat(mlog("why", "topic", "lost").out())
+                .contains("needs attention", "mlog topic accept-loss lost");
         try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
             producer.send(new ProducerRecord<>("lost", "later".getBytes(UTF_8))).get();
         }
