@@ -236,7 +236,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Whether partitions have a directory here, without reading any. */
     public boolean holdsPartitions() throws IOException {
-        return directories.anyInUse();
+        return directories.countInUse() > 0;
     }
 
     /** The partitions that have a directory here. */
@@ -492,7 +492,10 @@ public final class DataDirectory implements AutoCloseable {
         checkpoints.writeHighWatermarks(highWatermarks);
         if (clean && journal.remove()) {
             synced.delete();
-            metadata.markCleanStop(bootEpoch);
+            // A log that was not opened since a crash still has its outdated recovery point.
+            if (stoppedCleanly || checkpoints.logCount() >= directories.countInUse()) {
+                metadata.markCleanStop(bootEpoch);
+            }
         }
         close();
     }

@@ -370,8 +370,8 @@ public final class PartitionDirectories {
         return children.stream().anyMatch(this::isPartition);
     }
 
-    /** Whether any partition is here that can be used. */
-    boolean anyInUse() throws IOException {
-        return store.list(root).stream().anyMatch(this::isInUse);
+    /** How many partitions are here that can be used. */
+    long countInUse() throws IOException {
+        return store.list(root).stream().filter(this::isInUse).count();
     }
 }

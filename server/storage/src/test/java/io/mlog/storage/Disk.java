@@ -101,7 +101,7 @@ public final class Disk implements AutoCloseable {
     }
 
     /** The same, up to the moment when the logs are to be opened. */
-    void stop(MemoryFileStore.Crash kind) throws IOException {
+    public void stop(MemoryFileStore.Crash kind) throws IOException {
         store = store.crash(kind, random);
         directory = openDirectory();
     }

@@ -37,6 +37,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -130,6 +131,25 @@ final class RepairTest {
             repair(disk, REPORT, source(IN_SYNC, peer));
 
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, RECORDS));
+        }
+    }
+
+    @Test
+    void segmentsThatRetentionDeletedBeforeACrashAreNotMissingAfterAStopWithoutRecovery()
+            throws IOException {
+        try (Disk disk = filled()) {
+            disk.checkpoint();
+            assertThat(disk.log.deleteExpired(new RetentionLimits(-1, 1, RECORDS / 2), 0, 0))
+                    .isPositive();
+            disk.log.flush();
+            long start = disk.log.logStartOffset();
+            disk.stop(Crash.PROCESS);
+            disk.directory.closeCleanly(Map.of());
+
+            disk.reopen();
+
+            assertThat(disk.log.isDamaged()).isFalse();
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(start, RECORDS));
         }
     }
 
