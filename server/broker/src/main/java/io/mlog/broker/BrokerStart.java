@@ -254,6 +254,8 @@ final class BrokerStart {
         Features features = new Features(image -> followSettings(image, broker), metrics, closing);
         StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
         features.add(broker.clock());
+        // The first readings should arrive before this broker leads and dates records.
+        broker.timer().after(0, broker.clock()::tick);
         broker.timer().every(ClusterClock.TICK_MS, broker.clock()::tick);
         ProducerIds producerIds = new ProducerIds(broker.log());
 
