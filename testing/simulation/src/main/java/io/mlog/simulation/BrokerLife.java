@@ -24,6 +24,7 @@ import io.mlog.core.replication.IsrMember;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.balance.Balancer;
+import io.mlog.features.clock.ClusterClock;
 import io.mlog.features.transactions.CoordinatorContext;
 import io.mlog.features.transactions.CoordinatorQuestions;
 import io.mlog.features.transactions.MarkerWriter;
@@ -48,6 +49,7 @@ import io.mlog.storage.log.LogRepair.Loss;
 import io.mlog.tiering.Tiering;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,7 @@ final class BrokerLife {
     private final IsrMember self;
     private final HostedPartitions hosted = new HostedPartitions();
     private final SimulatedQuorumMember seat;
+    private final Optional<ClusterClock> clusterClock;
     private final Optional<BrokerTier> tier;
     private final Tiering remote;
     private final ReplicaFetchers fetchers;
@@ -119,10 +122,31 @@ final class BrokerLife {
                                 lifetime,
                                 new SimulatedPings(machine.id(), lifetime, machines),
                                 this::published);
+        this.clusterClock =
+                settings.hasClockSteps()
+                        ? Optional.of(
+                                new ClusterClock(
+                                        machine.id(),
+                                        machine.nodeId(),
+                                        seat::image,
+                                        new ClockRequests(machine.id(), lifetime, machines),
+                                        machine.clock(),
+                                        lifetime))
+                        : Optional.empty();
+        InstantSource clock = clusterClock.isPresent() ? clusterClock.get() : machine.clock();
+        DeletionClock deletions =
+                clusterClock.isPresent() ? clusterClock.get() : DeletionClock.UNCHECKED;
         this.tier =
                 settings.tiers()
                         .map(_ ->
-                                new BrokerTier(machine, seat, hosted, machines, random.nextLong()));
+                                new BrokerTier(
+                                        machine,
+                                        seat,
+                                        hosted,
+                                        machines,
+                                        clock,
+                                        deletions,
+                                        random.nextLong()));
         this.remote = tier.isPresent() ? tier.get().remote() : BrokerTier.withoutStore(seat);
         Consumer<Throwable> fatal = this::isBug;
         this.fetchers =
@@ -144,7 +168,7 @@ final class BrokerLife {
                         hosted,
                         seat::image,
                         lifetime,
-                        machine.clock(),
+                        clock,
                         settings.fetchRecords(),
                         random,
                         fatal);
@@ -173,7 +197,7 @@ final class BrokerLife {
                         self,
                         flusher,
                         lifetime,
-                        machine.clock(),
+                        clock,
                         settings.isrLimits(),
                         (name, topicId, proposal) -> {
                             machines.proposals().made(name, proposal);
@@ -181,7 +205,8 @@ final class BrokerLife {
                         },
                         fetchers,
                         new CoordinatorQuestions(coordination, coordinator),
-                        remote);
+                        remote,
+                        deletions);
         this.records =
                 new FencingRecordService(
                         new LocalRecords(
@@ -236,6 +261,10 @@ final class BrokerLife {
         if (machines.settings().balances()) {
             seat.listen(balancer);
         }
+        clusterClock.ifPresent(clock -> {
+            lifetime.after(0, clock::tick);
+            lifetime.every(ClusterClock.TICK_MS, clock::tick);
+        });
         published(seat.image());
         register();
     }

@@ -1,5 +1,6 @@
 package io.mlog.simulation;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
@@ -8,9 +9,11 @@ import io.mlog.services.PartitionStatus;
 import io.mlog.tiering.Tiering;
 import io.mlog.tiering.TieringContext;
 import io.mlog.tiering.TieringSettings;
+import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
@@ -32,6 +35,8 @@ final class BrokerTier {
             SimulatedQuorumMember seat,
             HostedPartitions hosted,
             Machines machines,
+            InstantSource clock,
+            DeletionClock deletions,
             long seed) {
         this.lifetime = seat.lifetime();
         this.machines = machines;
@@ -58,8 +63,10 @@ final class BrokerTier {
                                 () -> Long.MAX_VALUE),
                         new TransferBuffers(() -> ByteBuffer.allocate(settings.bufferBytes())),
                         new MemoryBudget(MemoryBudget.forHeap(256L << 20)),
-                        machine.clock(),
-                        new SplittableRandom(seed));
+                        clock,
+                        deletions,
+                        new SplittableRandom(seed),
+                        BackupCipher.NONE);
         this.tiering = new Tiering(settings.ofBroker(), seat, lifetime, () -> context);
     }
 

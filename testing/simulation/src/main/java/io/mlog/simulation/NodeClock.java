@@ -20,9 +20,17 @@ final class NodeClock extends Clock {
         aheadMs += ms;
     }
 
+    void setError(long ms) {
+        aheadMs = ms;
+    }
+
+    long trueMillis() {
+        return BEGIN_MS + scheduler.nowMs();
+    }
+
     @Override
     public long millis() {
-        return BEGIN_MS + scheduler.nowMs() + aheadMs;
+        return trueMillis() + aheadMs;
     }
 
     @Override

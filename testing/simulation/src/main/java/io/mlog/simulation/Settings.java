@@ -172,6 +172,10 @@ record Settings(
         return hasTransactions() || isTiered();
     }
 
+    boolean hasClockSteps() {
+        return tiers.filter(TierSettings::hasClockSteps).isPresent();
+    }
+
     boolean isTiered() {
         return tiers.isPresent();
     }

@@ -34,6 +34,9 @@ public final class Simulation {
     /** One of so many runs without further features corrupts batches. */
     private static final int CORRUPTING_EVERY = 10;
 
+    /** One of so many runs with a remote store and without transactions steps one clock. */
+    private static final int STEPPING_EVERY = 7;
+
     /** A run with transactions, the balancer or a remote store has so many times the events. */
     private static final int LONGER = 6;
 
@@ -80,10 +83,10 @@ public final class Simulation {
             chosen = chosen.withBrokers(Settings.REPLICAS + 1 + random.nextInt(3));
         }
         if (tiers) {
-            chosen =
-                    chosen.withTiers(
-                            TierSettings.chosenBy(
-                                    random, seed < 0, seed > 0 && seed % COMPACTED_EVERY == 0));
+            TierSettings tier =
+                    TierSettings.chosenBy(
+                            random, seed < 0, seed > 0 && seed % COMPACTED_EVERY == 0);
+            chosen = chosen.withTiers(seed % STEPPING_EVERY == 3 ? tier.withClockSteps() : tier);
         }
         this.settings = seed < 0 ? chosen.withCoordinators(1 + random.nextInt(2)) : chosen;
         this.cluster = new Cluster(settings, random, trace);
@@ -160,6 +163,11 @@ public final class Simulation {
                         ? Optional.of(new Corruptions(cluster, new SplittableRandom(seed)))
                         : Optional.empty();
         corruptions.ifPresent(Corruptions::begin);
+        Optional<ClockSteps> steps =
+                settings.hasClockSteps()
+                        ? Optional.of(new ClockSteps(cluster, new SplittableRandom(seed)))
+                        : Optional.empty();
+        steps.ifPresent(ClockSteps::begin);
         balancing.ifPresent(SimulatedBalancing::begin);
         faults.begin();
         tierFaults.ifPresent(TierFaults::begin);
@@ -172,6 +180,7 @@ public final class Simulation {
         }
         faults.end();
         tierFaults.ifPresent(TierFaults::end);
+        steps.ifPresent(ClockSteps::end);
         balancing.ifPresent(SimulatedBalancing::endFaults);
         corruptions.ifPresent(Corruptions::awaitRepairs);
         cluster.until("heals", SETTLE_MS, () -> isHealed());

@@ -169,7 +169,11 @@ final class TierInvariants implements SimulatedStore.Observer {
 
     private void advanceRetention(SimulatedBroker broker, int index, Partition replica) {
         new RetentionBound(machines.settings().tiers().orElseThrow(), records.get(index))
-                .advance(replica, broker.clock().millis());
+                .advance(
+                        replica,
+                        machines.settings().hasClockSteps()
+                                ? broker.clock().trueMillis()
+                                : broker.clock().millis());
     }
 
     private void checkReplica(SimulatedBroker broker, int index, Partition replica) {

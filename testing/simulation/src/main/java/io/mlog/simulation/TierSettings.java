@@ -29,6 +29,7 @@ record TierSettings(
         boolean idempotent,
         boolean compacted) {
     private static final long DAY_MS = 86_400_000;
+    private static final long MONTH_MS = 30 * DAY_MS;
 
     /** Records leave the local disk as soon as they are uploaded, and stay in the store. */
     static final TierSettings PLAIN =
@@ -96,6 +97,15 @@ record TierSettings(
                 bufferBytes,
                 idempotent,
                 compacted);
+    }
+
+    /** The retention is much longer than a run, and the brokers compare their clocks. */
+    TierSettings withClockSteps() {
+        return withRetentionMs(MONTH_MS);
+    }
+
+    boolean hasClockSteps() {
+        return retentionMs == MONTH_MS;
     }
 
     /** The invariants can tell the age of a record only if no clock jumps. */

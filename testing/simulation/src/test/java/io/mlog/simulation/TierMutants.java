@@ -104,6 +104,13 @@ final class TierMutants {
                         TierScenarios.WRONG_STORE,
                         200),
                 new Mutant(
+                        "a broker confirms its own clock",
+                        CORE + "clock/ClockAgreement.java",
+                        "return ranked(peerOffsetsMs.length + 1 - quorum, ownOffsetMs);",
+                        "return ownOffsetMs;",
+                        TierScenarios.CLOCK_AHEAD,
+                        200),
+                new Mutant(
                         "retention trusts the time of an upload",
                         TIERING + "write/ManifestDraft.java",
                         "TierPlan.ageFromMs(object.maxTimestampMs(), object.uploadedMs(), clock.millis())",

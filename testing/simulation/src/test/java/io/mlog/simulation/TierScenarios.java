@@ -31,6 +31,7 @@ final class TierScenarios {
     static final String TAKE_OVER = "a take-over deletes nothing of a source that runs";
     static final String FAST_CLOCK = "collection continues after a fast clock is corrected";
     static final String SLOW_CLOCK = "an upload with a slow clock does not expire early";
+    static final String CLOCK_AHEAD = "a leader whose clock is a year ahead expires nothing";
     static final String WRONG_STORE = "a broker with a wrong store neither uploads nor deletes";
 
     /** More objects than a manifest lists without a page. */
@@ -59,6 +60,7 @@ final class TierScenarios {
         all.put(TAKE_OVER, TierScenarios::takeOver);
         all.put(FAST_CLOCK, TierScenarios::fastClock);
         all.put(SLOW_CLOCK, TierScenarios::slowClock);
+        all.put(CLOCK_AHEAD, TierScenarios::clockAhead);
         all.put(WRONG_STORE, TierScenarios::wrongStore);
         return all;
     }
@@ -195,6 +197,19 @@ final class TierScenarios {
         tier.awaitUpload();
         tier.stepClocks(Duration.ofDays(8));
         tier.scene.run(2000);
+        tier.finish();
+    }
+
+    private static void clockAhead() {
+        TierScene tier = new TierScene(TierSettings.PLAIN.withClockSteps());
+        tier.upload(2);
+        tier.scene.run(2000);
+        tier.scene
+                .broker(tier.scene.decided().leader())
+                .clock()
+                .jump(Duration.ofDays(365).toMillis());
+        tier.scene.run(2000);
+        tier.upload(1);
         tier.finish();
     }
 
