@@ -83,7 +83,7 @@ final class SegmentTimes {
                 maxTimestamp < FIRST_CREDIBLE_MS
                         ? lastAppendMs
                         : Math.min(maxTimestamp, lastAppendMs);
-        if (maxTimestamp > lastAppendMs + CLOCK_SKEW_MS && maxTimestamp <= nowMs) {
+        if (maxTimestamp > lastAppendMs + CLOCK_SKEW_MS && maxTimestamp <= nowMs + CLOCK_SKEW_MS) {
             newestMs = maxTimestamp; // The time of the append may come from a slow clock.
         }
         if (newestMs <= nowMs) {

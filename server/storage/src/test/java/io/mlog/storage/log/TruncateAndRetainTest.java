@@ -304,6 +304,16 @@ class TruncateAndRetainTest {
         }
     }
 
+    @Test
+    void aTimestampThatIsSlightlyAheadAlsoOverrulesTheTimeOfASlowClock() throws IOException {
+        try (Disk disk = Disk.small()) {
+            long now = 1_700_000_000_000L;
+            disk.log.append(Batches.batch(now + 60_000, Disk.value(0)), 0, now - 900_000);
+
+            assertThat(disk.log.deleteExpired(new RetentionLimits(5_000, -1, 1), now, 0)).isZero();
+        }
+    }
+
     /** Timestamps in seconds, or none at all. */
     @Test
     void recordsFromBeforeTheYear2000AreAsOldAsTheirAppend() throws IOException {
