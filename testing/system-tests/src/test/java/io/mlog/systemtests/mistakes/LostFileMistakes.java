@@ -6,10 +6,15 @@ import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,17 +29,8 @@ abstract class LostFileMistakes {
             broker.start();
             Workload workload = new Workload(broker.address());
             workload.write("orders", 0, 10);
-            // The second file is a spare, which is created once the journal is in use.
-            Path journal = broker.dataDir().resolve("journal");
-            Await.until(
-                    Duration.ofSeconds(60),
-                    "the journal",
-                    () -> {
-                        workload.write("audit", 0, 1);
-                        return Files.exists(journal.resolve("0000000001.journal"));
-                    });
-            broker.kill9();
-            Files.write(journal.resolve("0000000000.journal"), new byte[0]);
+
+            killAndEmptyTheJournal(broker, workload);
 
             broker.inJvm().start();
             broker.stop();
@@ -43,6 +39,46 @@ abstract class LostFileMistakes {
             workload.assertHas("orders", 10);
             acknowledgeLoss(broker, "journal was corrupt or truncated");
         }
+    }
+
+    @Test
+    void anEmptiedJournalFileIsNoLossIfOtherReplicasAreInSync() throws Exception {
+        try (TestCluster cluster = TestCluster.in(directory, 3, node -> node == 3)) {
+            cluster.start();
+            try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+                admin.createTopics(
+                                List.of(
+                                        new NewTopic("orders", 1, (short) 3),
+                                        new NewTopic("audit", 1, (short) 3)))
+                        .all()
+                        .get();
+            }
+            Workload workload = new Workload(cluster.node(1).address());
+            workload.write("orders", 0, 10);
+            killAndEmptyTheJournal(cluster.process(3), workload);
+
+            cluster.process(3).inJvm().start();
+            cluster.awaitConverged();
+
+            workload.assertHas("orders", 10);
+            assertThat(cluster.node(3).output()).contains("the journal is corrupt");
+            assertThat(cluster.node(3).dataDir().resolve("lost-records.txt")).doesNotExist();
+        }
+    }
+
+    private static void killAndEmptyTheJournal(BrokerProcess broker, Workload workload)
+            throws Exception {
+        // The second file is a spare, which is created once the journal is in use.
+        Path journal = broker.dataDir().resolve("journal");
+        Await.until(
+                Duration.ofSeconds(60),
+                "the journal",
+                () -> {
+                    workload.write("audit", 0, 1);
+                    return Files.exists(journal.resolve("0000000001.journal"));
+                });
+        broker.kill9();
+        Files.write(journal.resolve("0000000000.journal"), new byte[0]);
     }
 
     @Test
