@@ -62,6 +62,7 @@ final class RaftDump {
             case RaftFile.SnapshotSum _ -> "checksum of a metadata snapshot";
             case RaftFile.Vote _ -> "term and vote";
             case RaftFile.LastVoters _ -> "voters";
+            case RaftFile.Durable _ -> "durable index";
             case RaftFile.Copy copy -> "copy of " + kind(copy.original());
         };
     }

@@ -80,8 +80,13 @@ public record DurableIndex(
         if (!Files.exists(file) || Files.size(file) != BYTES) {
             return Optional.empty();
         }
-        return CheckedCopy.content(ByteBuffer.wrap(Files.readAllBytes(file)))
-                .filter(content -> content[0] == FORMAT)
+        return parse(ByteBuffer.wrap(Files.readAllBytes(file)));
+    }
+
+    /** Empty if the bytes are corrupt. */
+    static Optional<DurableIndex> parse(ByteBuffer bytes) {
+        return CheckedCopy.content(bytes)
+                .filter(content -> content.length == BYTES - Integer.BYTES && content[0] == FORMAT)
                 .map(content -> decode(ByteBuffer.wrap(content).position(1)));
     }
 

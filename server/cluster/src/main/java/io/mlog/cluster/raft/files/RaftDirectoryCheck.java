@@ -54,6 +54,10 @@ public final class RaftDirectoryCheck {
     public boolean run() throws IOException {
         boolean found = false;
         if (Files.isDirectory(directory)) {
+            Path durable = directory.resolve(DurableIndex.FILE);
+            if (Files.exists(durable)) {
+                check(new RaftFile.Durable(durable));
+            }
             for (Path group : list(directory)) {
                 Path current = group.resolve("current");
                 if (Files.isDirectory(current)) {

@@ -41,6 +41,9 @@ public sealed interface RaftFile {
     /** The voters that this node last saw committed. */
     record LastVoters(Path path) implements RaftFile {}
 
+    /** The {@link DurableIndex}. */
+    record Durable(Path path) implements RaftFile {}
+
     /**
      * A copy of the vote or the voters, with a checksum.
      *
@@ -58,6 +61,7 @@ public sealed interface RaftFile {
         return switch (name) {
             case StoredVote.FILE -> Optional.of(new Vote(path));
             case StoredVoters.FILE -> Optional.of(new LastVoters(path));
+            case DurableIndex.FILE -> Optional.of(new Durable(path));
             default -> numbered(path, name);
         };
     }

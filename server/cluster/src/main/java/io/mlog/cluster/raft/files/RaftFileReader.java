@@ -49,6 +49,7 @@ public final class RaftFileReader {
                     visitor.accept(new RaftFileContent.Fields(Map.of("md5", text(bytes).strip())));
             case RaftFile.Vote _ -> visitor.accept(vote(bytes));
             case RaftFile.LastVoters _ -> readVoters(bytes, visitor);
+            case RaftFile.Durable _ -> visitor.accept(durableIndex(bytes));
             case RaftFile.Copy copy -> {
                 Optional<byte[]> content = CheckedCopy.content(bytes);
                 if (content.isPresent()) {
@@ -181,6 +182,23 @@ public final class RaftFileReader {
                                 "term", String.valueOf(vote.get().term()),
                                 "votedFor", vote.get().votedFor()))
                 : new Damaged(0, "term and votedFor", "different contents", false);
+    }
+
+    /** The file is overwritten in place, so a power loss can tear it. */
+    private static RaftFileContent durableIndex(ByteBuffer bytes) {
+        DurableIndex index = DurableIndex.parse(bytes).orElse(null);
+        return index == null
+                ? new Damaged(0, "a valid checksum", bytes.limit() + " bytes", true)
+                : new RaftFileContent.Fields(
+                        Map.of(
+                                "state",
+                                index.state().name(),
+                                "durableIndex",
+                                String.valueOf(index.durable().getIndex()),
+                                "durableTerm",
+                                String.valueOf(index.durable().getTerm()),
+                                "committedIndex",
+                                String.valueOf(index.committed().getIndex())));
     }
 
     private static String text(ByteBuffer bytes) {
