@@ -200,6 +200,7 @@ final class ArchitectureTest {
                             "simulation",
                             List.of(
                                     "model",
+                                    "protocol",
                                     "records",
                                     "storage",
                                     "core",
