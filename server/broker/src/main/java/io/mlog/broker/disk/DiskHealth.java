@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Prevents that a bad disk of this broker delays other brokers: while the disk takes no writes,
  * they take over its leaderships where they can, and commit without this broker where enough
  * replicas are left. The same applies to a disk that stays slow while theirs are healthy. The
- * broker returns by itself when the disk recovers.
+ * broker returns automatically when the disk recovers.
  *
  * <p>Checks the disk every half second, on its own thread. That thread neither takes a partition's
  * lock nor touches the disk, since it might then have to wait for the disk too.

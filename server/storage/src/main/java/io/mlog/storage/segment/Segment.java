@@ -115,7 +115,7 @@ public final class Segment {
     }
 
     /**
-     * A segment written by a compaction in place of older ones.
+     * A segment written by a compaction instead of older ones.
      *
      * @param index of the new segment, not in files yet
      * @param firstAppendMs of the segments it was made from
