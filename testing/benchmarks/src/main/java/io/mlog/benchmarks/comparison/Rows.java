@@ -52,6 +52,8 @@ final class Rows {
             new Produce(new Records("transactions", 1, 10, 100, 0, "acks=all"));
     private static final Consume CONSUME =
             new Consume(new Records("consume", 1, 300_000, 1024, 0, "batch.size=65536"));
+    private static final Consume CATCH_UP =
+            new Consume(new Records("catch-up", 1, 1_000_000, 1024, 0, "batch.size=65536"));
     private static final Neighbour NEIGHBOUR =
             new Neighbour(new Records("neighbour", 6, 40_000, 1024, 2_000, "acks=all linger.ms=0"));
 
@@ -99,7 +101,15 @@ final class Rows {
                                 ON_REQUEST,
                                 ALL,
                                 "2,000 records/s while another program writes 2 GiB",
-                                NEIGHBOUR::measure)));
+                                NEIGHBOUR::measure)),
+                new Setup(
+                        1,
+                        new Row(
+                                "catch-up",
+                                ON_REQUEST,
+                                DEFAULTS,
+                                "Catching up on 1 KB records",
+                                CATCH_UP::afterPauses)));
     }
 
     /** The rows with many partitions come last, because their topics would burden the others. */

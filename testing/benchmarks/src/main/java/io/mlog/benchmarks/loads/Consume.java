@@ -16,6 +16,11 @@ import org.apache.kafka.common.TopicPartition;
 public record Consume(Records records) {
     private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
 
+    /** Longer than mlog trusts the bytes that it has written or verified. */
+    private static final Duration PAUSE = Duration.ofSeconds(11);
+
+    private static final int PASSES = 2;
+
     public Map<Figure, Double> measure(Trial trial) throws Exception {
         int count = trial.scaled(records.count());
         fill(trial.cluster(), records, count);
@@ -26,6 +31,27 @@ public record Consume(Records records) {
                 };
         trial.warmUp(read);
         return trial.measure(read);
+    }
+
+    /** Pauses before each pass, so that mlog verifies every batch. The pauses are not measured. */
+    public Map<Figure, Double> afterPauses(Trial trial) throws Exception {
+        Cluster cluster = trial.cluster();
+        TopicPartition partition = new TopicPartition(records.topic(), 0);
+        int count = trial.scaled(records.count());
+        fill(cluster, records, count);
+        trial.warmUp(() -> {
+            read(cluster, partition, count);
+            return count;
+        });
+        double seconds = 0;
+        double cpuSeconds = 0;
+        for (int pass = 0; pass < PASSES; pass++) {
+            Thread.sleep(trial.seconds((double) PAUSE.toSeconds()));
+            double cpuBefore = cluster.cpuSeconds();
+            seconds += read(cluster, partition, count);
+            cpuSeconds += cluster.cpuSeconds() - cpuBefore;
+        }
+        return Trial.cost((long) PASSES * count, seconds, cpuSeconds);
     }
 
     /**
