@@ -93,6 +93,11 @@ final class NoRemoteTier implements RemoteTier {
         throw unused();
     }
 
+    @Override
+    public Repaired repair(TieredLog replica, long offset, Repair request) {
+        throw unused();
+    }
+
     private static IllegalStateException unused() {
         return new IllegalStateException(
                 "a partition without a remote log has used the remote store");

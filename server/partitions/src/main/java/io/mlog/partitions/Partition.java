@@ -107,6 +107,10 @@ public final class Partition implements FetchTarget {
         return replica.repair();
     }
 
+    public RemoteRepair remoteRepair() {
+        return replica.remoteRepair();
+    }
+
     /** Appends for a cluster link. */
     public LinkedLog linked() {
         return new LinkedLog(replica);

@@ -8,6 +8,9 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.RecordsSlice;
+import io.mlog.storage.log.BatchSource;
+import io.mlog.storage.log.LogRepair;
+import io.mlog.storage.log.RepairResult;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The remote store, as the partitions of a broker use it. Any thread. */
 public interface RemoteTier {
@@ -107,6 +111,28 @@ public interface RemoteTier {
      *     corrupt object
      */
     long verifiedEnd(TieredLog replica, RemoteLog log, long from, long to) throws IOException;
+
+    /**
+     * What the repair of a data object may use.
+     *
+     * @param local reads the leader's log, and saves corrupt bytes
+     * @param sources in the order in which they are tried
+     */
+    record Repair(
+            int leaderEpoch, LogRepair local, List<BatchSource> sources, LogRepair.Loss loss) {}
+
+    /**
+     * The outcome for one data object.
+     *
+     * @param end the offset after the object
+     * @param log lists the replacement, and is not committed yet; null if nothing was replaced
+     */
+    record Repaired(RepairResult result, long end, @Nullable RemoteLog log) {}
+
+    /**
+     * Uploads a replacement of the data object with {@code offset}, unless it is intact. Blocks.
+     */
+    Repaired repair(TieredLog replica, long offset, Repair request) throws IOException;
 
     /** The leader epoch of the batch that contains {@code offset}. Downloads one chunk; blocks. */
     int epochAt(TopicIdPartition partition, RemoteLog log, long offset) throws IOException;

@@ -195,7 +195,7 @@ public final class ReplicaRepair {
         }
     }
 
-    private List<BatchSource> sources(List<Peer> peers) {
+    List<BatchSource> sources(List<Peer> peers) {
         int epoch = replica.role().leaderEpoch();
         // A link's truncation saves records whose offsets and leader epochs can be used again.
         boolean useSaved = replica.link().equals(LinkView.Writable.UNLINKED);
@@ -311,7 +311,7 @@ public final class ReplicaRepair {
             return "The repair has failed and is repeated: " + result.obstacle();
         }
         return result.isLoss()
-                ? "No replica has a usable copy of %s. To give them up, run mlog topic accept-loss %s --partition %d"
+                ? "No replica has a usable copy of %s. To accept the loss, run mlog topic accept-loss %s --partition %d"
                         .formatted(
                                 describe(result.missing()),
                                 replica.name().topic(),
@@ -333,6 +333,12 @@ public final class ReplicaRepair {
                                 : each.from() + " to " + (each.to() - 1))
                 .collect(
                         Collectors.joining(
-                                ", ", "offsets ", more > 0 ? " and " + more + " more" : ""));
+                                ", ",
+                                ranges.size() == 1
+                                                && ranges.getFirst().to()
+                                                        == ranges.getFirst().from() + 1
+                                        ? "offset "
+                                        : "offsets ",
+                                more > 0 ? " and " + more + " more" : ""));
     }
 }

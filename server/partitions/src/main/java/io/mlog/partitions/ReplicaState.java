@@ -52,6 +52,7 @@ final class ReplicaState {
     private final Traffic traffic = new Traffic();
     private final TieredLog tiered = new TieredLog(this);
     private final ReplicaRepair repair = new ReplicaRepair(this);
+    private final RemoteRepair remoteRepair = new RemoteRepair(this);
     private final FetchWaiters consumers = new FetchWaiters(actions);
     private final PartitionWatchers watchers = new PartitionWatchers();
     private final HighWatermark highWatermark;
@@ -139,6 +140,10 @@ final class ReplicaState {
 
     ReplicaRepair repair() {
         return repair;
+    }
+
+    RemoteRepair remoteRepair() {
+        return remoteRepair;
     }
 
     ProducerStates producers() {

@@ -50,10 +50,16 @@ public final class TieredLog {
      *
      * @param key of the first object
      * @param rewritable whether the store is known to be the right one for a new remote log
+     * @param corrupt whether the first object is a data object that exists with wrong bytes
      */
-    public record Missing(String key, long from, long to, boolean rewritable) {
+    public record Missing(String key, long from, long to, boolean rewritable, boolean corrupt) {
+        /** False for a manifest or page. */
+        public boolean isData() {
+            return key.endsWith(".data");
+        }
+
         public Missing endingAt(long end) {
-            return new Missing(key, from, end, rewritable);
+            return new Missing(key, from, end, rewritable, corrupt);
         }
     }
 

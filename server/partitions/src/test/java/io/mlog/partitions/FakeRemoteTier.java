@@ -172,4 +172,9 @@ final class FakeRemoteTier implements RemoteTier {
     public long maxTimestamp(TopicIdPartition partition, RemoteLog log, long offset) {
         throw new UnsupportedOperationException();
     }
+
+    @Override
+    public Repaired repair(TieredLog replica, long offset, Repair request) {
+        throw new UnsupportedOperationException();
+    }
 }

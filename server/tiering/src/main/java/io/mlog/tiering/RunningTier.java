@@ -49,6 +49,7 @@ final class RunningTier {
     private final IndexCopies copies;
     private final RemotePointers pointers;
     final ChunkCache cache;
+    final Uploader.Context uploads;
     private final Uploader uploader;
     final Collector collector;
     private final AtomicBoolean hurried = new AtomicBoolean();
@@ -103,20 +104,26 @@ final class RunningTier {
         this.cache = new ChunkCache(context.cache(), heapBytes, threads.timer());
         this.reader =
                 new RemoteReader(
-                        pointers, objects, index, cache, threads.downloads(), threads.timer());
-        this.uploader =
-                new Uploader(
-                        new Uploader.Context(
-                                context.hosted(),
-                                pointers,
-                                objects,
-                                threads.timer(),
-                                threads.uploads(),
-                                context.clock(),
-                                context.deletionClock(),
-                                context.random(),
-                                settings.uploadBytesPerSecond(),
-                                settings.producerExpirationMs()));
+                        pointers,
+                        objects,
+                        index,
+                        cache,
+                        threads.downloads(),
+                        threads.timer(),
+                        audit::suspect);
+        this.uploads =
+                new Uploader.Context(
+                        context.hosted(),
+                        pointers,
+                        objects,
+                        threads.timer(),
+                        threads.uploads(),
+                        context.clock(),
+                        context.deletionClock(),
+                        context.random(),
+                        settings.uploadBytesPerSecond(),
+                        settings.producerExpirationMs());
+        this.uploader = new Uploader(uploads);
         // Backups must not wait behind stalled uploads.
         this.backups =
                 new MetadataBackups(

@@ -24,6 +24,7 @@ import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
+import io.mlog.tiering.write.ObjectRepair;
 import io.mlog.tiering.write.ReplicaFindings;
 import io.mlog.tiering.write.UploadSchedule;
 import java.io.IOException;
@@ -215,6 +216,18 @@ public final class Tiering implements Feature, RemoteTier {
             throws IOException {
         RunningTier tier = running();
         return tier.restarts.call(() -> tier.stored.verifiedEnd(replica, remote, from, to));
+    }
+
+    @Override
+    public Repaired repair(TieredLog replica, long offset, Repair request) throws IOException {
+        RunningTier tier = running();
+        Extent object =
+                tier.index
+                        .findObject(replica.id(), replica.remote(), offset, Long.MIN_VALUE)
+                        .orElseThrow(() ->
+                                new IOException("the remote log no longer has offset " + offset));
+        return new ObjectRepair(tier.uploads, replica, object, request)
+                .run(tier.context.cache().files(), tier.cache.scratchFile(2 * object.bytes()));
     }
 
     @Override

@@ -150,14 +150,14 @@ class MissingObjectsTest {
                 .containsExactly(1L, 3L);
         assertThat(log.read(0, 1)).isNotEmpty();
         assertThat(findings(log))
-                .contains(
-                        "Offsets 0 to 0 are intact",
-                        "mlog consume orders --partition 0 --max 1",
-                        "--before-offset 3");
+                .contains("mlog topic accept-loss orders --partition 0")
+                .doesNotContain("delete-records");
 
         log.partition.apply(
                 new PartitionView(1, 1, 1, List.of(1, 2), List.of(1), 1, Map.of(1, 10L)));
-        assertThat(findings(log)).contains("may still have them").doesNotContain("delete-records");
+        assertThat(findings(log))
+                .contains("may still have them")
+                .doesNotContain("delete-records", "accept-loss");
     }
 
     @Test
@@ -359,7 +359,7 @@ class MissingObjectsTest {
     }
 
     /** The arguments of every finding. */
-    private static String findings(TieredPartition log) {
+    static String findings(TieredPartition log) {
         StringBuilder text = new StringBuilder();
         log.tiering.report(
                 (FindingReport)

@@ -234,7 +234,7 @@ final class TieredPartition implements MetadataLog {
                                 new IsrLimits(100, 3000),
                                 (changed, topic, proposal) -> {},
                                 follower -> {},
-                                (question, epoch) -> new CompletableFuture<>(),
+                                (question, epoch) -> CompletableFuture.completedFuture(null),
                                 tiering));
         opened.apply(new PartitionView(1, 0, 0, List.of(1), List.of(1), 1, Map.of(1, 10L)));
         hosted.add(opened);

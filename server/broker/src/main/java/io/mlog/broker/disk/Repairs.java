@@ -10,6 +10,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
@@ -48,6 +49,7 @@ public final class Repairs implements Feature, RepairService {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
     private static final long CHECK_MS = 200;
     private static final long RETRY_MS = 2000;
+    private static final long REMOTE_CHECK_MS = 5000;
     private static final int READ_TIMEOUT_MS = 10_000;
     private static final int MAX_WAITING = 64;
 
@@ -83,12 +85,25 @@ public final class Repairs implements Feature, RepairService {
                 new FullScrub(
                         broker.hosted(), broker.workers().coalescing("mlog-scrub", OnFailure.LOG));
         broker.timer().every(CHECK_MS, this::check);
+        broker.timer().every(REMOTE_CHECK_MS, this::checkRemote);
     }
 
     private void check() {
         if (broker.directory().hadUnsoundLog()
-                && broker.hosted().all().stream().anyMatch(this::isDue)
-                && !scheduled.getAndSet(true)) {
+                && broker.hosted().all().stream().anyMatch(this::isDue)) {
+            schedule();
+        }
+    }
+
+    private void checkRemote() {
+        if (broker.log().image().remote().isUsed()
+                && broker.hosted().all().stream().anyMatch(each -> each.remoteRepair().isDue())) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (!scheduled.getAndSet(true)) {
             try {
                 attempts.execute(this::repairAll);
             } catch (RejectedExecutionException _) {
@@ -115,6 +130,11 @@ public final class Repairs implements Feature, RepairService {
             if (retries) {
                 retryAtMs = broker.timer().nowMs() + RETRY_MS;
             }
+            // One at a time, because local repairs wait meanwhile.
+            broker.hosted().all().stream()
+                    .filter(each -> !closed && each.remoteRepair().isDue())
+                    .findFirst()
+                    .ifPresent(each -> each.remoteRepair().attempt(peers(each), Loss.REPORT));
         } finally {
             scheduled.set(false);
         }
@@ -228,16 +248,25 @@ public final class Repairs implements Feature, RepairService {
     }
 
     private AcceptCorruption.Response acceptLoss(Partition replica, Loss loss) {
-        if (!replica.log().isDamaged()) {
-            return new AcceptCorruption.Response(List.of());
+        List<OffsetGap> lost =
+                new ArrayList<>(
+                        givenUp(replica, replica.remoteRepair().attempt(peers(replica), loss)));
+        if (replica.log().isDamaged()) {
+            lost.addAll(
+                    givenUp(
+                            replica,
+                            attempt(replica, loss)
+                                    .orElseThrow(() ->
+                                            new MlogException(
+                                                    ErrorCode.STORAGE_ERROR,
+                                                    "%s has changed or is offline; repeat the command"
+                                                            .formatted(replica.name())))));
         }
-        RepairResult result =
-                attempt(replica, loss)
-                        .orElseThrow(() ->
-                                new MlogException(
-                                        ErrorCode.STORAGE_ERROR,
-                                        "%s has changed or is offline; repeat the command"
-                                                .formatted(replica.name())));
+        return new AcceptCorruption.Response(lost);
+    }
+
+    /** Fails unless the attempt has left nothing corrupt. */
+    private static List<OffsetGap> givenUp(Partition replica, RepairResult result) {
         if (!result.accepted().isEmpty()) {
             LOG.error(
                     "{} has lost {}: an operator has accepted that. The corrupt bytes are saved in {}",
@@ -259,7 +288,7 @@ public final class Repairs implements Feature, RepairService {
                                     replica.name(),
                                     String.join(", ", result.unreachable())));
         }
-        return new AcceptCorruption.Response(result.accepted());
+        return result.accepted();
     }
 
     private Partition replica(String topic, int partition) {

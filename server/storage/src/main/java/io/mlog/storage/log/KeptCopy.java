@@ -7,6 +7,7 @@ import io.mlog.records.RecordsSlice;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.log.PartitionLog.Download;
+import io.mlog.storage.segment.IntactBatches;
 import io.mlog.storage.segment.LogContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,12 +65,30 @@ final class KeptCopy {
         }
     }
 
-    interface Content {
+    /** Saves the bytes of a hole in {@code source}, with zeros for those that cannot be read. */
+    void saveCorrupt(StoreFile source, IntactBatches.Run hole) throws IOException {
+        if (hole.sizeBytes() > 0) {
+            write(
+                    hole.from().offset(),
+                    file -> {
+                        for (int done = 0; done < hole.sizeBytes(); ) {
+                            int size = Math.min(READ_BYTES, hole.sizeBytes() - done);
+                            file.write(
+                                    IntactBatches.bytes(
+                                            source, hole.from().position() + done, size),
+                                    done);
+                            done += size;
+                        }
+                    });
+        }
+    }
+
+    private interface Content {
         void writeTo(StoreFile file) throws IOException;
     }
 
     /** Writes any content durably to a new file. */
-    Path write(long from, Content content) throws IOException {
+    private Path write(long from, Content content) throws IOException {
         Path path = context.files(from).unusedCutFile(context.store());
         try (StoreFile file = context.store().open(path, FileStore.Open.CREATE)) {
             content.writeTo(file);

@@ -244,6 +244,12 @@ public final class LogRepair {
         }
     }
 
+    /** Saves corrupt bytes from outside this log durably, as {@code OFFSET-cut-N.log}. */
+    public void saveCorrupt(StoreFile source, Run hole) throws IOException {
+        log.health().check();
+        new KeptCopy(log.context(), reader).saveCorrupt(source, hole);
+    }
+
     ByteBuffer read(long offset) throws IOException {
         return read(offset, Room.UNSHARED);
     }

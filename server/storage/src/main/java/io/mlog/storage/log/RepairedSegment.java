@@ -5,7 +5,6 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.NoSpaceException;
-import io.mlog.storage.segment.IntactBatches;
 import io.mlog.storage.segment.IntactBatches.Run;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.Segment;
@@ -127,21 +126,7 @@ final class RepairedSegment implements Copies.Sink, AutoCloseable {
     void saveCorruptBytes(KeptCopy copy) throws IOException {
         for (SurveyedSegment each : old) {
             for (Run hole : each.holes(copies.startOffset())) {
-                if (hole.sizeBytes() > 0) {
-                    copy.write(
-                            hole.from().offset(),
-                            file -> {
-                                for (int done = 0; done < hole.sizeBytes(); ) {
-                                    int size =
-                                            Math.min(
-                                                    IntactBatches.RUN_BYTES,
-                                                    hole.sizeBytes() - done);
-                                    file.write(
-                                            each.bytes(hole.from().position() + done, size), done);
-                                    done += size;
-                                }
-                            });
-                }
+                copy.saveCorrupt(each.segment().file(), hole);
             }
         }
     }

@@ -48,6 +48,12 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
         return new Search(segment.file(), end, epochs).run(segment.first(), segment.baseOffset());
     }
 
+    /** Reads a file whose batches reach from {@code first} to {@code end}, in any leader epochs. */
+    public static IntactBatches of(StoreFile file, BatchBoundary first, BatchBoundary end)
+            throws IOException {
+        return new Search(file, end, LeaderEpochs.EMPTY).run(first, first.offset());
+    }
+
     /** Reads a file of saved batches, whose first batch may begin below the offset in its name. */
     public static IntactBatches ofSaved(StoreFile file, long namedOffset) throws IOException {
         var end = new BatchBoundary(Long.MAX_VALUE, (int) Math.min(file.size(), Integer.MAX_VALUE));

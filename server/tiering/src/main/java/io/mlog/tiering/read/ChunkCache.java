@@ -304,10 +304,7 @@ public final class ChunkCache {
     void fill(Entry entry, Download download) throws IOException {
         StoreFile file = null;
         try {
-            prepare();
-            if (!disk.files.isDirectory(disk.directory)) {
-                disk.files.createDirectories(disk.directory);
-            }
+            createDirectory();
             file = disk.files.openCached(entry.path, FileStore.Open.CREATE);
             ChunkFile content = new ChunkFile(entry.chunk, file);
             download.into(content);
@@ -329,6 +326,23 @@ public final class ChunkCache {
             }
             delete(entry.path, file);
             throw failure;
+        }
+    }
+
+    /** A path for one temporary file of that size, which a restart deletes. Blocks on the disk. */
+    public Path scratchFile(long sizeBytes) throws IOException {
+        if (disk.freeBytes.getAsLong() < sizeBytes) {
+            throw new IOException(
+                    "the local disk has no space for another " + sizeBytes + " bytes");
+        }
+        createDirectory();
+        return disk.directory.resolve("scratch");
+    }
+
+    private void createDirectory() throws IOException {
+        prepare();
+        if (!disk.files.isDirectory(disk.directory)) {
+            disk.files.createDirectories(disk.directory);
         }
     }
 

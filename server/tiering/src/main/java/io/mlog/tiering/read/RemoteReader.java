@@ -6,6 +6,7 @@ import io.mlog.partitions.RemoteTier.Range;
 import io.mlog.partitions.RemoteTier.Read;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.Timer;
+import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import io.mlog.tiering.objects.DataObject;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,10 @@ public final class RemoteReader {
     private final ChunkCache cache;
     private final Executor downloads;
     private final Timer timer;
+
+    /** Receives each offset whose object was corrupt or missing. */
+    private final ObjLongConsumer<TopicIdPartition> damaged;
+
     private final LongAdder failedDownloads = new LongAdder();
 
     // Guarded by this, which is taken before the cache's monitor.
@@ -96,7 +102,9 @@ public final class RemoteReader {
             RemoteIndex index,
             ChunkCache cache,
             Executor downloads,
-            Timer timer) {
+            Timer timer,
+            ObjLongConsumer<TopicIdPartition> damaged) {
+        this.damaged = damaged;
         this.pointers = pointers;
         this.objects = objects;
         this.index = index;
@@ -338,6 +346,10 @@ public final class RemoteReader {
 
     private synchronized void failed(Position at, Exception failure) {
         failedDownloads.increment();
+        if (failure instanceof CorruptObjectException
+                || (failure instanceof IOException read && RemoteObjects.isMissing(read))) {
+            damaged.accept(at.partition, at.offset);
+        }
         String problem =
                 failure instanceof IOException
                         ? String.valueOf(failure.getMessage())

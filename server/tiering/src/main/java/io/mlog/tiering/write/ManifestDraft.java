@@ -142,24 +142,52 @@ public final class ManifestDraft {
         lastEpoch = -1;
     }
 
+    /**
+     * Uploads an object with the same offsets as {@code old}. Returns false if that is not listed.
+     */
+    boolean replace(Extent old, DataObject object) throws IOException {
+        int page = Extent.firstAfter(pages, old.base());
+        List<Extent> listed =
+                page < pages.size()
+                        ? new ArrayList<>(store.page(id, pages.get(page)).objects())
+                        : objects;
+        int at = listed.indexOf(old);
+        if (at < 0 || old.end() <= removedTo) {
+            return false;
+        }
+        listed.set(
+                at,
+                object.upload(
+                        before.partition(), id, version, old.firstUploadMs(), old.uploadedMs()));
+        bytes += listed.get(at).bytes() - old.bytes();
+        if (page < pages.size()) {
+            pages.set(page, uploadPage(listed));
+        }
+        changed = true;
+        return true;
+    }
+
     private void writePage() throws IOException {
         List<Extent> paged = objects.subList(0, PAGE_OBJECTS);
+        pages.add(uploadPage(paged));
+        paged.clear();
+    }
+
+    private Extent uploadPage(List<Extent> paged) throws IOException {
         String name = Keys.page(version, paged.getFirst().base());
         Page page = new Page(name, paged);
         store.put(id, name, ObjectStore.Content.of(RemoteFormat.encode(page)));
         store.copies().keep(id, page);
-        pages.add(
-                new Extent(
-                        store.cluster(),
-                        name,
-                        paged.getFirst().base(),
-                        paged.getLast().end(),
-                        paged.stream().mapToLong(Extent::bytes).sum(),
-                        0,
-                        maxTimestampMs(paged),
-                        paged.getFirst().firstUploadMs(),
-                        uploadedMs(paged)));
-        paged.clear();
+        return new Extent(
+                store.cluster(),
+                name,
+                paged.getFirst().base(),
+                paged.getLast().end(),
+                paged.stream().mapToLong(Extent::bytes).sum(),
+                0,
+                maxTimestampMs(paged),
+                paged.getFirst().firstUploadMs(),
+                uploadedMs(paged));
     }
 
     /** The newest object, if the manifest lists it directly. */

@@ -47,6 +47,7 @@ public final class ObjectAudit {
     private final Map<Partition, Failure> failures = new ConcurrentHashMap<>();
     private final LongSupplier storeId;
     private final Set<Partition> unchecked = ConcurrentHashMap.newKeySet();
+    private final Map<TopicIdPartition, Long> suspects = new ConcurrentHashMap<>();
     private volatile long plannedStoreId;
     private long nextPassMs;
     private long nextRecheckMs;
@@ -121,6 +122,11 @@ public final class ObjectAudit {
                 || partition.tiered().missing().isPresent();
     }
 
+    /** A reader has found the object with this offset corrupt or missing. Any thread. */
+    public void suspect(TopicIdPartition partition, long offset) {
+        suspects.merge(partition, offset, Math::min);
+    }
+
     /** Reports the partitions whose check keeps failing. Any thread. */
     public void report(FindingReport report) {
         List<Failure> lasting = failures.values().stream().filter(Failure::repeated).toList();
@@ -172,6 +178,7 @@ public final class ObjectAudit {
             for (Partition partition : hosted.all()) {
                 planRechecks(partition, unreadable.contains(partition.tiered().id()));
             }
+            suspects.clear();
         }
     }
 
@@ -182,11 +189,18 @@ public final class ObjectAudit {
             rechecks.add(failure.rest);
         }
         TieredLog.Missing lost = partition.tiered().missing().orElse(null);
-        if (lost != null) {
-            Depth depth = lost.key().endsWith(".data") ? Depth.FOOTERS : Depth.NAMES;
+        if (lost != null && lost.corrupt()) {
+            long from = Math.max(lost.from(), partition.tiered().remote().start());
+            rechecks.add(new Range(partition, from, from + 1, false, Depth.RECORDS));
+        } else if (lost != null) {
+            Depth depth = lost.isData() ? Depth.FOOTERS : Depth.NAMES;
             rechecks.add(new Range(partition, lost.from(), lost.to(), false, depth));
         }
-        if (unreadable && failure == null && (lost == null || lost.key().endsWith(".data"))) {
+        Long suspect = suspects.get(partition.tiered().id());
+        if (suspect != null && failure == null && (lost == null || suspect < lost.from())) {
+            rechecks.add(new Range(partition, suspect, suspect + 1, false, Depth.RECORDS));
+        }
+        if (unreadable && failure == null && (lost == null || lost.isData())) {
             long end = partition.tiered().remote().end();
             rechecks.add(new Range(partition, 0, end, false, Depth.NAMES));
         }

@@ -8,10 +8,12 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
+import io.mlog.partitions.ReplicaRepair;
 import io.mlog.partitions.TieredLog;
 import io.mlog.partitions.TieredLog.Missing;
 import io.mlog.services.FindingReport;
 import io.mlog.services.FindingReport.Level;
+import io.mlog.storage.log.RepairResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -91,7 +93,7 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
         } else if (unreadable) {
             advice =
                     "The leader cannot serve these records. "
-                            + recovery(partition, missing.key(), from, unreadableEnd);
+                            + recovery(partition, missing, from, unreadableEnd);
         } else if (log.needsRewrite()) {
             advice = "The leader has the records, and is uploading them again.";
         } else {
@@ -105,7 +107,9 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                         : FindingCause.REMOTE_COPY_INCOMPLETE,
                 log.name().topic(),
                 1,
-                "The remote store lacks offsets %s to %s of %s, beginning with the object %s. Check that no lifecycle rule deletes objects. %s"
+                (missing.corrupt()
+                                ? "Offsets %s to %s of %s are in a corrupt object of the remote store, %s. %s"
+                                : "The remote store lacks offsets %s to %s of %s, beginning with the object %s. Check that no lifecycle rule deletes objects. %s")
                         .formatted(
                                 missing.from(),
                                 missing.to() - 1,
@@ -115,7 +119,7 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
     }
 
     /** A deletion is offered only if no replica has any of the missing records. */
-    private String recovery(Partition partition, String key, long from, long end) {
+    private String recovery(Partition partition, Missing missing, long from, long end) {
         TieredLog log = partition.tiered();
         Map<Integer, Long> starts = partition.maintenance().localStarts();
         if (starts.isEmpty()) {
@@ -124,7 +128,9 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
         }
         String target = arguments(log.name());
         long lowest = Collections.min(starts.values());
-        if (lowest < end) {
+        // The repair of a data object copies what the other replicas have.
+        boolean repairs = missing.corrupt() || partition.remoteRepair().result().isPresent();
+        if (lowest < end && !repairs) {
             return "Another replica has them from offset %s on. To make it the leader, run %s, and then mlog topic elect %s."
                     .formatted(
                             Math.max(from, lowest),
@@ -132,11 +138,20 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                             target);
         }
         String advice = "Put the objects back from a copy of the store. ";
-        if (!key.endsWith(".data")) {
-            advice +=
-                    "The data objects in the same directory may be intact: copy them before you delete any records. ";
-        }
         long start = log.startOffset();
+        if (missing.isData()) {
+            advice +=
+                    "%sTo keep all intact records and give up the others, run mlog topic accept-loss %s."
+                            .formatted(lastRepair(partition), target);
+            // A deletion needs no upload, which is faster for a long run of missing objects.
+            return start < from || missing.corrupt()
+                    ? advice
+                    : advice
+                            + " To permanently delete all records below offset %s instead, run mlog topic delete-records %s --before-offset %s."
+                                    .formatted(end, target, end);
+        }
+        advice +=
+                "The data objects in the same directory may be intact: copy them before you delete any records. ";
         if (start < from) {
             advice +=
                     "Offsets %s to %s are intact, and the deletion below removes them too. To keep them, move stalled consumers to offset %s instead. To save them first, redirect the output of mlog consume %s --max %s --output json. "
@@ -145,6 +160,18 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
         return advice
                 + "If the objects are lost, permanently delete all records below offset %s with mlog topic delete-records %s --before-offset %s."
                         .formatted(end, target, end);
+    }
+
+    private static String lastRepair(Partition partition) {
+        RepairResult result = partition.remoteRepair().result().orElse(null);
+        if (result == null) {
+            return "";
+        }
+        if (!result.obstacle().isEmpty()) {
+            return "The repair has failed: %s. ".formatted(result.obstacle());
+        }
+        return "The repair has found no copy of %s. "
+                .formatted(ReplicaRepair.describe(result.missing()));
     }
 
     /** The command that keeps the replicas that start at or below an offset, the longest first. */

@@ -80,6 +80,10 @@ public final class StoredRecords {
         long offset = Math.max(from, remote.start());
         while (offset < Math.min(to, remote.end())) {
             Checked checked = step(replica, remote, offset, to, depth);
+            if (checked.missing != null && checked.missing.corrupt()) {
+                throw new CorruptObjectException(
+                        "the remote store returned corrupt data for " + checked.missing.key());
+            }
             if (checked.missing != null) {
                 return Math.max(offset, checked.missing.from());
             }
@@ -98,7 +102,10 @@ public final class StoredRecords {
             throws IOException {
         objects.confirm();
         Checked checked = check(replica, remote, from, to, depth);
-        if (checked.missing == null || isCurrent(replica, remote)) {
+        // A listing or an intact footer says nothing about a corrupt chunk.
+        boolean shallow =
+                depth != Depth.RECORDS && replica.missing().filter(Missing::corrupt).isPresent();
+        if (checked.missing == null ? !shallow : isCurrent(replica, remote)) {
             note(replica, remote, from, checked);
         }
         return checked;
@@ -147,7 +154,8 @@ public final class StoredRecords {
         } catch (IOException failure) {
             String key = Keys.directory(objects.cluster(), id) + name;
             Missing all =
-                    new Missing(key, remote.start(), remote.end(), hasIdentity.getAsBoolean());
+                    new Missing(
+                            key, remote.start(), remote.end(), hasIdentity.getAsBoolean(), false);
             return lostIndex(replica, remote, from, new Checked(remote.end(), all), failure);
         }
         if (isCurrent(replica, remote)) {
@@ -195,7 +203,9 @@ public final class StoredRecords {
                 continue;
             } catch (CorruptObjectException corrupt) {
                 if (!uploadAgain(replica, remote, object)) {
-                    throw corrupt;
+                    String key = Keys.of(replica.id(), object);
+                    return new Checked(
+                            end, new Missing(key, Math.max(from, object.base()), end, true, true));
                 }
                 LOG.warn(
                         "an object of {} was corrupt, and was uploaded again: {}",
@@ -315,7 +325,8 @@ public final class StoredRecords {
     private static Checked missing(TieredLog replica, Extent extent) {
         return new Checked(
                 extent.end(),
-                new Missing(Keys.of(replica.id(), extent), extent.base(), extent.end(), true));
+                new Missing(
+                        Keys.of(replica.id(), extent), extent.base(), extent.end(), true, false));
     }
 
     private boolean uploadAgain(TieredLog replica, RemoteLog remote, Extent lost)

@@ -64,8 +64,11 @@ abstract class LostObjectMistakes {
             topic.awaitOnlyRemote(31);
             store.lose("", "0030.data");
             Finding hole = why.await("REMOTE_OBJECT_MISSING");
-            assertThat(hole.sentence()).contains("Offsets 20 to 29 are intact");
-            assertThat(why.run(hole, "mlog consume").ok().out()).hasLineCount(10);
+            assertThat(why.run(hole, "mlog topic accept-loss").ok().out())
+                    .contains("gave up offset 30");
+            why.awaitNo("REMOTE_OBJECT_MISSING");
+            assertThat(topic.start()).isEqualTo(20);
+            Numbered.verify(broker.address(), topic, 20, 30);
         }
     }
 

@@ -109,7 +109,10 @@ final class AcceptLossCommand implements Callable<Integer> {
     private void print(String name, DescribeCluster.Node node, List<OffsetGap> lost) {
         String ranges =
                 lost.stream()
-                        .map(each -> each.from() + " to " + (each.to() - 1))
+                        .map(each ->
+                                each.to() == each.from() + 1
+                                        ? Long.toString(each.from())
+                                        : each.from() + " to " + (each.to() - 1))
                         .collect(Collectors.joining(", "));
         output.tell(
                 "%s: %s"
@@ -117,7 +120,10 @@ final class AcceptLossCommand implements Callable<Integer> {
                                 Printable.of(node.id()),
                                 lost.isEmpty()
                                         ? "nothing to give up"
-                                        : "gave up offsets " + ranges),
+                                        : (ranges.contains(" ")
+                                                        ? "gave up offsets "
+                                                        : "gave up offset ")
+                                                + ranges),
                 "topic",
                 name,
                 "partition",
