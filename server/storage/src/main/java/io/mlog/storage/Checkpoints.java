@@ -7,6 +7,7 @@ import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
@@ -99,7 +100,10 @@ public final class Checkpoints {
         try {
             return RecoveryPointsFile.decode(
                     CheckedFile.read(store, file, FileKind.RECOVERY_POINTS));
-        } catch (NoSuchFileException | DamagedFileException | IllegalArgumentException e) {
+        } catch (NoSuchFileException
+                | DamagedFileException
+                | UnreadableFileException
+                | IllegalArgumentException e) {
             LOGGER.error(
                     "cannot read the recovery points, so every log is scanned in full: {}",
                     e.getMessage());
@@ -123,7 +127,7 @@ public final class Checkpoints {
                     CheckedFile.read(store, file, FileKind.HIGH_WATERMARKS));
         } catch (NoSuchFileException e) {
             return Map.of();
-        } catch (DamagedFileException | IllegalArgumentException e) {
+        } catch (DamagedFileException | UnreadableFileException | IllegalArgumentException e) {
             LOGGER.error("ignoring the high watermark checkpoint: {}", e.getMessage());
             return Map.of();
         }
@@ -137,7 +141,7 @@ public final class Checkpoints {
                     CheckedFile.read(store, file, FileKind.CLEANER_OFFSETS));
         } catch (NoSuchFileException e) {
             return Map.of();
-        } catch (DamagedFileException | IllegalArgumentException e) {
+        } catch (DamagedFileException | UnreadableFileException | IllegalArgumentException e) {
             LOGGER.error("ignoring the cleaner offset checkpoint: {}", e.getMessage());
             return Map.of();
         }

@@ -15,6 +15,7 @@ import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.ScanBuffers;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -290,6 +292,28 @@ public final class DataDirectory implements AutoCloseable {
     /** Tries again to open a log that {@link #openLogs} could not open. */
     public OpenedLog openAgain(LogToOpen wanted) {
         return opener.openAgain(new LogOpener.Found(wanted, context(wanted.partition())));
+    }
+
+    /**
+     * Turns the unreadable segment of a log that is not open into a saved file. The log then opens
+     * without those records, and its repair fetches them.
+     */
+    public void moveOutUnreadable(OpenedLog.Failed log) throws IOException {
+        Path segment = log.unreadable();
+        OptionalLong base =
+                segment == null
+                        ? OptionalLong.empty()
+                        : SegmentFiles.number(segment, "", SegmentFiles.LOG);
+        if (segment != null && base.isPresent()) {
+            // The time index stays, as evidence that retention has not deleted the segment.
+            Path saved = context(log.partition()).files(base.getAsLong()).unusedCutFile(store);
+            store.rename(segment, saved);
+            store.syncDirectory(log.partition().directory());
+            LOGGER.error(
+                    "{} cannot be read, so it was renamed to {}; its records are fetched from other replicas",
+                    segment,
+                    saved);
+        }
     }
 
     private LogContext context(FoundPartition partition) {

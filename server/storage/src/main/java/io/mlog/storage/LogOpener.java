@@ -5,6 +5,7 @@ import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerReplay;
@@ -120,7 +121,8 @@ final class LogOpener {
         return new OpenedLog.Failed(
                 partition,
                 "cannot open " + partition.directory() + ": " + FileFailure.reason(why),
-                why instanceof NoSpaceException);
+                why instanceof NoSpaceException,
+                why instanceof UnreadableFileException read ? read.file() : null);
     }
 
     /**

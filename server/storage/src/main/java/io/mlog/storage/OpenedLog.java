@@ -2,6 +2,8 @@ package io.mlog.storage;
 
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.recovery.RecoveryReport;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** What became of opening one partition's log. */
 public sealed interface OpenedLog {
@@ -16,7 +18,9 @@ public sealed interface OpenedLog {
      * It cannot; the other logs are not concerned.
      *
      * @param lacksSpace whether the cause is a full disk
+     * @param unreadable the file that the disk has failed to read, if that is the cause
      */
-    record Failed(FoundPartition partition, String reason, boolean lacksSpace)
+    record Failed(
+            FoundPartition partition, String reason, boolean lacksSpace, @Nullable Path unreadable)
             implements OpenedLog {}
 }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PartitionDirectories {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionDirectories.class);
-    public static final String METADATA = "partition.metadata";
+    public static final String METADATA = PartitionName.FILE;
     static final String DELETED = ".deleted";
     static final String UNKNOWN = ".unknown";
 
@@ -202,10 +202,9 @@ public final class PartitionDirectories {
     }
 
     private void writeName(Path directory, PartitionName name) throws IOException {
-        ByteBuffer body = ByteBuffer.allocate(name.sizeBytes());
-        name.put(body);
+
         CheckedFile.replaceBeforeDirectorySync(
-                store, directory.resolve(METADATA), FileKind.PARTITION_METADATA, body.flip());
+                store, directory.resolve(METADATA), FileKind.PARTITION_METADATA, name.encode());
     }
 
     /** Whether it is a partition's, and neither deleted nor put aside. */

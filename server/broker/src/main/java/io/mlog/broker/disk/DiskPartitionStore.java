@@ -332,6 +332,10 @@ public final class DiskPartitionStore implements PartitionStore {
             if (opened instanceof OpenedLog.Failed still) {
                 producers.account().close();
                 late.failedAgain(still, context.timer().nowMs());
+                PartitionImage partition = topic.partitions().get(name.partition());
+                if (partition.hasLeader() && !partition.countsOn(context.self().brokerId())) {
+                    directory.moveOutUnreadable(still);
+                }
                 throw new IOException(late.reason());
             }
             keep(opened, producers);

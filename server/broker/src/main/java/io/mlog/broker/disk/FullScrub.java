@@ -86,8 +86,18 @@ final class FullScrub {
         long reports = replica.log().damageReports();
         boolean corrupt = replica.log().isDamaged();
         String failure = "";
+        long[] unread = {replica.log().sizeBytes()};
         try {
-            replica.log().scrubAll(STEP_BYTES, this::checked);
+            replica.log()
+                    .scrubAll(
+                            STEP_BYTES,
+                            bytes -> {
+                                unread[0] -= bytes;
+                                checked(bytes);
+                            });
+            // The scrubber leaves a segment at its first corrupt batch, and the repair checks the
+            // rest.
+            checked(Math.max(0, unread[0]));
         } catch (MlogException offline) {
             failure = offline.reason();
         }

@@ -3,10 +3,13 @@ package io.mlog.broker.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.replication.IsrMember;
+import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -75,6 +78,36 @@ class LateLogsTest extends OneOfThreeBrokers {
         passSeconds(30);
 
         assertThat(hosted(ORDERS).status().online()).isTrue();
+    }
+
+    @Test
+    void anUnreadableSegmentIsLeftToTheRepairOnceAnotherReplicaLeads() throws IOException {
+        restartUnreadable(List.of(1, 2, 3));
+        Path directory = Path.of("/data/orders-0");
+        passSeconds(10);
+        assertThat(hosted.unopened()).as("while the metadata counts on the replica").hasSize(1);
+
+        IsrProposal others =
+                new IsrProposal(
+                        decided().leaderEpoch(),
+                        decided().partitionEpoch(),
+                        List.of(new IsrMember(2, 20), new IsrMember(3, 30)));
+        submit(
+                new MetadataCommand.ChangePartitions(
+                        2,
+                        20,
+                        List.of(
+                                new MetadataCommand.IsrChange(
+                                        new TopicIdPartition(ORDERS_ID, 0), others))));
+        act();
+        passSeconds(60);
+
+        assertThat(hosted.unopened()).isEmpty();
+        assertThat(hosted(ORDERS).log().isDamaged()).isTrue();
+        assertThat(
+                        disk.readFirst(directory.resolve("00000000000000000000-cut-1.log"), 1000)
+                                .remaining())
+                .isPositive();
     }
 
     @Test

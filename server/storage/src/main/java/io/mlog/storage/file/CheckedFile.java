@@ -64,7 +64,7 @@ public final class CheckedFile {
                 return true;
             }
             return false;
-        } catch (DamagedFileException corrupt) {
+        } catch (DamagedFileException | UnreadableFileException corrupt) {
             return false;
         }
     }

@@ -18,10 +18,19 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public record PartitionName(TopicPartition topicPartition, TopicId topicId) {
+    /** The file that names the partition of a directory. */
+    public static final String FILE = "partition.metadata";
+
     private static final int FIXED_BYTES = 22;
 
     public int sizeBytes() {
         return FIXED_BYTES + topic().length;
+    }
+
+    public ByteBuffer encode() {
+        ByteBuffer body = ByteBuffer.allocate(sizeBytes());
+        put(body);
+        return body.flip();
     }
 
     public void put(ByteBuffer target) {

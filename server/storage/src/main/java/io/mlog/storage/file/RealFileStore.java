@@ -2,7 +2,6 @@ package io.mlog.storage.file;
 
 import java.io.Closeable;
 import java.io.FileInputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -72,7 +71,7 @@ public final class RealFileStore implements FileStore {
         try (FileInputStream in = new FileInputStream(file.toString())) {
             byte[] bytes = new byte[mostBytes];
             return ByteBuffer.wrap(bytes, 0, in.readNBytes(bytes, 0, mostBytes));
-        } catch (FileNotFoundException anyReason) {
+        } catch (IOException anyReason) {
             return FileStore.super.readFirst(file, mostBytes);
         }
     }

@@ -3,6 +3,7 @@ package io.mlog.storage.file;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -48,7 +49,14 @@ final class RealStoreFile implements StoreFile {
         int total = 0;
         while (target.hasRemaining()) {
             int start = target.position();
-            int count = channel.read(nextPiece(target), position + total);
+            int count;
+            try {
+                count = channel.read(nextPiece(target), position + total);
+            } catch (ClosedChannelException notTheDisk) {
+                throw notTheDisk;
+            } catch (IOException e) {
+                throw new UnreadableFileException(path, e);
+            }
             if (count < 0) {
                 return total;
             }

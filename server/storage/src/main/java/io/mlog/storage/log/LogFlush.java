@@ -1,12 +1,18 @@
 package io.mlog.storage.log;
 
 import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.file.DamagedFileException;
+import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.NoSpaceException;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.LeaderEpochs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -156,6 +162,42 @@ final class LogFlush {
                 log.store().syncDirectory(log.directory());
             }
             savedEpochs = LeaderEpochs.EMPTY;
+        }
+    }
+
+    /** Checks the small files that only a start reads, and replaces those that are corrupt. */
+    void scrubFiles() {
+        if (!lock.tryLock()) {
+            return;
+        }
+        try {
+            log.health().check();
+            PartitionName name = new PartitionName(log.topicPartition(), log.context().topicId());
+            scrubFile(PartitionName.FILE, FileKind.PARTITION_METADATA, name.encode());
+            if (savedEpochs.size() > 0) {
+                scrubFile(LeaderEpochs.FILE, FileKind.LEADER_EPOCHS, savedEpochs.encode());
+            }
+            snapshots.scrub();
+        } catch (NoDescriptorException | NoSpaceException later) {
+            LOGGER.debug("the small files of {} are checked later", log.topicPartition(), later);
+        } catch (IOException e) {
+            LOGGER.warn(
+                    "cannot check the small files of {}: {}",
+                    log.topicPartition(),
+                    FileFailure.reason(e));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void scrubFile(String name, FileKind kind, ByteBuffer body) throws IOException {
+        Path file = log.directory().resolve(name);
+        try {
+            CheckedFile.read(log.store(), file, kind);
+        } catch (NoSuchFileException | DamagedFileException | UnreadableFileException e) {
+            CheckedFile.replace(log.store(), file, kind, body);
+            LOGGER.warn(
+                    "{} was corrupt or missing, and has been rewritten: {}", file, e.toString());
         }
     }
 

@@ -23,6 +23,7 @@ final class LogScrubber {
 
     private final LogState log;
     private final LogReader reader;
+    private final LogFlush flush;
     private final Runnable persistIndexes;
     private long segmentBase = -1;
     private @Nullable Segment begun;
@@ -30,7 +31,8 @@ final class LogScrubber {
     private @Nullable IndexScrub index;
     private @Nullable BatchBoundary next;
 
-    LogScrubber(LogState log, LogReader reader, Runnable persistIndexes) {
+    LogScrubber(LogState log, LogReader reader, LogFlush flush, Runnable persistIndexes) {
+        this.flush = flush;
         this.persistIndexes = persistIndexes;
         this.log = log;
         this.reader = reader;
@@ -110,6 +112,7 @@ final class LogScrubber {
                     throw missing(segment, segment.first(), "a file");
                 }
                 rebuilt = log.isUnchanged(segment, begunCuts) && entries.finish();
+                segment.transactions().scrub();
             } finally {
                 log.segments().closed().unlock();
             }
@@ -117,6 +120,9 @@ final class LogScrubber {
         if (rebuilt) {
             LOGGER.warn("the index of {} was corrupt and has been rebuilt", segment.path());
             persistIndexes.run();
+        }
+        if (firstFrom(segment.baseOffset() + 1) == null) {
+            flush.scrubFiles();
         }
         leave(segment);
     }

@@ -90,7 +90,7 @@ public final class PartitionLog {
         this.journal = new JournalLink(log, flush, shared);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
-        this.scrubber = new LogScrubber(log, reader, this::persistIndexes);
+        this.scrubber = new LogScrubber(log, reader, flush, this::persistIndexes);
         this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
         this.kept = new KeptSegments(log, journal);
@@ -622,7 +622,7 @@ public final class PartitionLog {
 
     /** Checks all segments now, and reports the bytes of each step to {@code progress}. */
     public void scrubAll(int stepBytes, LongConsumer progress) {
-        new LogScrubber(log, reader, this::persistIndexes).scrubAll(stepBytes, progress);
+        new LogScrubber(log, reader, flush, this::persistIndexes).scrubAll(stepBytes, progress);
     }
 
     /** The repair of this log, and its reads for the repair of other replicas. */

@@ -4,6 +4,7 @@ import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -170,6 +171,13 @@ public final class ProducerSnapshots {
         saved.add(offset);
     }
 
+    /** Deletes the corrupt snapshots. No flush may be in progress. */
+    void scrub() throws IOException {
+        for (long offset : saved) {
+            var _ = read(offset);
+        }
+    }
+
     /** The lowest offset from which a saved state may be brought up to date. */
     long oldestOffset() {
         return saved.stream().findFirst().orElse(Long.MAX_VALUE);
@@ -235,7 +243,7 @@ public final class ProducerSnapshots {
         } catch (NoSuchFileException e) {
             saved.remove(offset);
             return null;
-        } catch (DamagedFileException e) {
+        } catch (DamagedFileException | UnreadableFileException e) {
             discard(offset, e);
             return null;
         } catch (IOException e) {

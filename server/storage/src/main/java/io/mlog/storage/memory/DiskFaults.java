@@ -1,5 +1,6 @@
 package io.mlog.storage.memory;
 
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -98,7 +99,9 @@ public final class DiskFaults {
     }
 
     void beforeRead(Path path) throws IOException {
-        fail(failedReads, path, "reading");
+        if (failedReads.test(path)) {
+            throw new UnreadableFileException(path, null);
+        }
     }
 
     void beforeTruncate(Path path) throws IOException {

@@ -7,6 +7,7 @@ import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
@@ -227,6 +228,9 @@ public final class LogRecovery {
             return false;
         } catch (DamagedFileException e) {
             notes.damages.add(e.damage());
+        } catch (UnreadableFileException e) {
+            notes.damages.add(
+                    new Damage(file.toString(), 0, -1, "a readable file", "an I/O error"));
         } catch (IllegalArgumentException e) {
             String found = String.valueOf(e.getMessage());
             notes.damages.add(

@@ -6,16 +6,24 @@ import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the index files of a closed segment with its batches, while the scrubber reads those in
- * order. One thread at a time; blocks.
+ * Compares the index files of a segment with its batches, while the scrubber reads those in order.
+ * One thread at a time; blocks.
  */
 public final class IndexScrub implements SegmentLoad.Listener {
     private static final int WINDOW_ENTRIES = 128;
 
     private final FileStore store;
     private final Segment segment;
+
+    /** Null for a closed segment. */
+    private final @Nullable SegmentIndex active;
+
+    /** The files of an active segment grow meanwhile, so only their first entries are checked. */
+    private final long entryLimit;
+
     private ByteBuffer offsets = ByteBuffer.allocate(0);
     private ByteBuffer times = ByteBuffer.allocate(0);
     private long matched;
@@ -24,11 +32,14 @@ public final class IndexScrub implements SegmentLoad.Listener {
     private boolean wrong;
     private boolean unknown;
 
-    /** Checks nothing unless the segment's index files are complete. */
+    /** Checks nothing of a closed segment whose index files are not complete. */
     public IndexScrub(FileStore store, Segment segment) {
         this.store = store;
         this.segment = segment;
-        this.unknown = !segment.hasCompleteIndexFiles();
+        this.active = segment.activeIndex();
+        this.entryLimit =
+                active == null ? Long.MAX_VALUE : active.persistedBefore(segment.end().position());
+        this.unknown = active == null && !segment.hasCompleteIndexFiles();
     }
 
     @Override
@@ -47,6 +58,10 @@ public final class IndexScrub implements SegmentLoad.Listener {
     /** Rebuilds a wrong index in memory after the last batch, and returns whether it did. */
     public boolean finish() throws IOException {
         wrong |= hasEntry();
+        if (active != null) {
+            return (wrong || (!unknown && matched < entryLimit))
+                    && segment.rebuildActiveIndex(active);
+        }
         if (!wrong && !unknown) {
             try {
                 SealedIndexCheck end = SealedIndexCheck.of(store, segment.files(), segment.end());
@@ -62,10 +77,16 @@ public final class IndexScrub implements SegmentLoad.Listener {
     }
 
     private boolean hasEntry() {
+        if (matched >= entryLimit) {
+            return false;
+        }
         if (!wrong && !unknown && !exhausted && !offsets.hasRemaining()) {
             try {
                 offsets = read(segment.files().index(), IndexEntries.INDEX_BYTES);
                 times = read(segment.files().timeIndex(), IndexEntries.TIME_INDEX_BYTES);
+                if (offsets.remaining() / IndexEntries.INDEX_BYTES >= entryLimit - matched) {
+                    offsets.limit((int) (entryLimit - matched) * IndexEntries.INDEX_BYTES);
+                }
                 int entries = offsets.remaining() / IndexEntries.INDEX_BYTES;
                 exhausted = entries < WINDOW_ENTRIES;
                 wrong =

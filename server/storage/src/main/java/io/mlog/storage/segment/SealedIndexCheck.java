@@ -2,6 +2,7 @@ package io.mlog.storage.segment;
 
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -34,7 +35,7 @@ public record SealedIndexCheck(boolean good, long maxTimestamp) {
                     tail.getInt(last + 8) == end.offset() - files.baseOffset()
                             && tail.getLong(last) >= tail.getLong(0);
             return endsRight ? new SealedIndexCheck(true, tail.getLong(last)) : WRONG;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException | UnreadableFileException e) {
             return WRONG;
         }
     }

@@ -210,7 +210,7 @@ public final class Segment {
     }
 
     /** Seals the segment: no append follows. */
-    public void seal() throws IOException {
+    public synchronized void seal() throws IOException {
         index().seal(end, maxTimestamp);
         sealedModifiedMs = modifiedMs();
         sealed = true;
@@ -364,6 +364,34 @@ public final class Segment {
             if (load.damage() == null) {
                 maxTimestamp = load.maxTimestamp();
             }
+        }
+    }
+
+    /** The index of an active segment, which is in memory; null if the segment is sealed. */
+    @Nullable SegmentIndex activeIndex() {
+        return sealed ? null : index;
+    }
+
+    /**
+     * Replaces the index of an active segment, unless a truncation or a roll has changed it.
+     * Appends continue, and the entries that they add meanwhile are omitted.
+     */
+    boolean rebuildActiveIndex(SegmentIndex wrong) throws IOException {
+        SegmentLoad load =
+                SegmentLoad.walk(
+                        file,
+                        SegmentIndex.empty(store, files),
+                        first(),
+                        end.position(),
+                        Integer.MAX_VALUE,
+                        LogConfig.DEFAULT,
+                        _ -> {});
+        synchronized (this) {
+            boolean unchanged = activeIndex() == wrong;
+            if (unchanged) {
+                index = load.index();
+            }
+            return unchanged;
         }
     }
 

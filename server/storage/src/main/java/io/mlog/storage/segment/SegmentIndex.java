@@ -2,6 +2,7 @@ package io.mlog.storage.segment;
 
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -106,7 +107,7 @@ public final class SegmentIndex {
                 loaded.stale = !whole;
             }
             return loaded.rises() ? loaded : null;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException | UnreadableFileException e) {
             return null;
         }
     }
@@ -218,6 +219,17 @@ public final class SegmentIndex {
     /** Whether the files hold the whole index of a sealed segment, so it can be loaded again. */
     boolean isComplete() {
         return endPersisted;
+    }
+
+    /** The number of entries in the files, without those of batches from {@code position} on. */
+    int persistedBefore(int position) {
+        synchronized (persistLock) {
+            int known = persisted;
+            while (known > 0 && entries.position(known - 1) >= position) {
+                known--;
+            }
+            return known;
+        }
     }
 
     /** The objects of an active segment's index are counted with the replica. */

@@ -2,8 +2,10 @@ package io.mlog.storage.segment;
 
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.nio.BufferUnderflowException;
@@ -156,6 +158,25 @@ public final class TransactionIndex {
         } catch (IOException | BufferUnderflowException unusable) {
             LOGGER.warn("rebuilding {} from its segment: {}", path, unusable.toString());
             return null;
+        }
+    }
+
+    /** Deletes the file if it is corrupt, so that it is rebuilt. Blocks on the disk. */
+    public void scrub() throws IOException {
+        Path path = segment.files().transactionIndex();
+        lock.lock();
+        try {
+            if (!plain && store.exists(path)) {
+                CheckedFile.read(store, path, FileKind.TRANSACTION_INDEX);
+            }
+        } catch (NoSuchFileException _) {
+            // The segment was truncated or deleted meanwhile.
+        } catch (DamagedFileException | UnreadableFileException e) {
+            LOGGER.warn("deleting {}, which is rebuilt from its segment: {}", path, e.getMessage());
+            store.delete(path);
+            savedPosition = 0;
+        } finally {
+            lock.unlock();
         }
     }
 
