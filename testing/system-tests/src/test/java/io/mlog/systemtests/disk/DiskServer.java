@@ -31,7 +31,7 @@ public final class DiskServer {
         }
     }
 
-    private static FileStore disk(String kind, Path dataDir) throws IOException {
+    public static FileStore disk(String kind, Path dataDir) throws IOException {
         if (kind.startsWith("small:")) {
             return new SmallFileStore(dataDir, Long.parseLong(kind.substring(6)));
         }

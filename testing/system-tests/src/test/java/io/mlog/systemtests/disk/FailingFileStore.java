@@ -2,6 +2,7 @@ package io.mlog.systemtests.disk;
 
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,9 +32,24 @@ public final class FailingFileStore extends OverRealFiles {
     }
 
     private final Path word;
+    private final Path unreadable;
 
     FailingFileStore(Path dataDir) {
         this.word = wordOf(dataDir);
+        this.unreadable = unreadableOf(dataDir);
+    }
+
+    private static Path unreadableOf(Path dataDir) {
+        return dataDir.resolveSibling(dataDir.getFileName() + ".unreadable");
+    }
+
+    /** Lets every read of this file fail, also after a rename. A hard link reserves its inode. */
+    public static void makeUnreadable(Path dataDir, Path file) throws IOException {
+        Files.createLink(Files.createDirectories(unreadableOf(dataDir)).resolve(inode(file)), file);
+    }
+
+    private static String inode(Path file) throws IOException {
+        return Files.getAttribute(file, "unix:ino").toString();
     }
 
     private static Path wordOf(Path dataDir) {
@@ -113,9 +129,20 @@ public final class FailingFileStore extends OverRealFiles {
     private final class FailingFile extends OneFile {
         private final Path path;
 
-        FailingFile(Path path, StoreFile real) {
+        private final Path link;
+
+        FailingFile(Path path, StoreFile real) throws IOException {
             super(real);
             this.path = path;
+            this.link = unreadable.resolve(inode(path));
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            if (Files.exists(link)) {
+                throw new UnreadableFileException(path, null);
+            }
+            return real.read(target, position);
         }
 
         @Override

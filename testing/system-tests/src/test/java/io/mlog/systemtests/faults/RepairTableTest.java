@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.model.InternalTopic;
 import io.mlog.protocol.Finding;
 import io.mlog.scale.Scale;
+import io.mlog.systemtests.disk.FailingFileStore;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,9 +31,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -38,13 +43,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Corrupt files in a cluster of three brokers. Each row of the table has its own topic. Read errors
- * need a disk in memory, and are in {@code RepairTest}.
- */
-@Timeout(1800)
+/** Corrupt files in a cluster of three brokers. Each row of the table has its own partition. */
+@Timeout(3600)
 final class RepairTableTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String OFFSETS = "__consumer_offsets";
+    private static final int OFFSETS_PARTITIONS = InternalTopic.CONSUMER_OFFSETS.partitions();
     private static final List<String> VALUES =
             IntStream.range(0, 30)
                     .mapToObj(i -> "pay %06d ".formatted(i) + "x".repeat(60))
@@ -52,19 +56,22 @@ final class RepairTableTest {
 
     private static TestCluster cluster;
     private static Admin admin;
+    private static Path store;
 
     enum Topic {
         PLAIN,
         COMPACTED,
         TRANSACTIONAL,
-        TIERED
+        TIERED,
+        INTERNAL
     }
 
     enum Fault {
         FLIPPED_BIT,
         ZEROED_BLOCK,
         TRUNCATED,
-        DELETED
+        DELETED,
+        READ_ERROR
     }
 
     enum File {
@@ -72,6 +79,7 @@ final class RepairTableTest {
         LAST_SEGMENT(".log"),
         INDEX(".idx"),
         TIME_INDEX(".timeidx"),
+        TRANSACTION_INDEX(".txnidx"),
         LEADER_EPOCHS("leader-epochs"),
         METADATA("partition.metadata"),
         SNAPSHOT(".snapshot");
@@ -82,9 +90,12 @@ final class RepairTableTest {
             this.ending = ending;
         }
 
-        /** A running broker does not read its small files. */
-        boolean isScrubbed() {
-            return ending.endsWith("log") || ending.endsWith("idx");
+        boolean existsIn(Topic topic) {
+            return switch (this) {
+                case TRANSACTION_INDEX -> topic == Topic.TRANSACTIONAL;
+                case LAST_SEGMENT -> topic != Topic.INTERNAL; // It has only one segment.
+                default -> true;
+            };
         }
     }
 
@@ -103,12 +114,15 @@ final class RepairTableTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         cluster = TestCluster.in(directory, 3);
-        String store = Files.createDirectory(directory.resolve("store")).toUri().toString();
+        store = Files.createDirectory(directory.resolve("store"));
         for (int node : cluster.nodes()) {
             cluster.node(node)
+                    .disk("failing")
                     .flag(
                             "--remote-store",
-                            store,
+                            store.toUri().toString(),
+                            "--retention-check-interval-ms",
+                            "1000",
                             "--remote-upload-ms",
                             "1000",
                             "--balance",
@@ -127,38 +141,62 @@ final class RepairTableTest {
     @Test
     @Tag("scaled")
     void everyRecordIsServedAndEveryReplicaIsRepaired() throws Exception {
-        List<Row> rows = sample();
+        // The rows of the internal topic share its partitions, so they can need several rounds.
+        Map<Row, TopicPartition> round = new LinkedHashMap<>();
+        int internal = 0;
+        for (Row row : sample()) {
+            if (row.topic == Topic.INTERNAL && internal == OFFSETS_PARTITIONS) {
+                run(round);
+                round.clear();
+                internal = 0;
+            }
+            round.put(
+                    row,
+                    row.topic == Topic.INTERNAL
+                            ? new TopicPartition(OFFSETS, internal++)
+                            : first(row.name()));
+        }
+        run(round);
+    }
+
+    private static void run(Map<Row, TopicPartition> rows) throws Exception {
         Map<String, Topic> topics = new HashMap<>();
-        rows.forEach(row -> topics.put(row.name(), row.topic));
+        rows.keySet().forEach(row -> topics.put(row.name(), row.topic));
         fill(topics);
         Map<Row, Integer> victims = new HashMap<>();
-        for (Row row : rows) {
-            int leader = cluster.leader(1, row.name());
-            victims.put(row, row.leader ? leader : leader % 3 + 1);
+        for (Row row : rows.keySet()) {
+            if (row.topic == Topic.INTERNAL) {
+                commit(row, rows.get(row));
+            }
+        }
+        cluster.awaitConverged();
+        for (Row row : rows.keySet()) {
+            victims.put(row, victim(row, rows.get(row)));
         }
 
         for (int node : cluster.nodes()) {
             cluster.node(node).stop();
-            for (Row row : rows) {
+            for (Row row : rows.keySet()) {
                 if (!row.running && victims.get(row) == node) {
-                    strike(file(node, row.name(), row.file), row.fault);
+                    strike(node, rows.get(row), row);
                 }
             }
             cluster.node(node).start();
             cluster.awaitConverged();
         }
-        for (Row row : rows) {
+        for (Row row : rows.keySet()) {
             if (row.running) {
-                int leader = cluster.leader(1, row.name());
-                strike(file(row.leader ? leader : leader % 3 + 1, row.name(), row.file), row.fault);
+                strike(victim(row, rows.get(row)), rows.get(row), row);
             }
         }
 
         assertThat(mlog("cluster", "scrub").ok().out())
                 .contains("node-1: checked", "node-3: checked");
-        for (Row row : rows) {
-            assertThat(read(row.name())).as(row.name()).isEqualTo(VALUES);
-            assertReplicasAreEqual(row.name());
+        for (Row row : rows.keySet()) {
+            if (row.topic != Topic.INTERNAL) {
+                assertThat(read(row.name())).as(row.name()).isEqualTo(VALUES);
+            }
+            assertReplicasAreEqual(rows.get(row));
         }
         assertThat(findings("LOG_REPAIRED")).isNotEmpty();
         assertThat(findings("DAMAGED_LOG")).isEmpty();
@@ -172,6 +210,47 @@ final class RepairTableTest {
             cluster.awaitConverged();
             verified.ok();
         }
+        // The restarts have made the coordinators load their logs.
+        for (Row row : rows.keySet()) {
+            if (row.topic == Topic.INTERNAL) {
+                assertCommitted(row, rows.get(row));
+            }
+        }
+    }
+
+    private static int victim(Row row, TopicPartition partition) throws Exception {
+        int leader =
+                cluster.view().leader(1, partition.topic(), partition.partition()).orElseThrow();
+        return row.leader ? leader : leader % 3 + 1;
+    }
+
+    /** Groups whose commits are in this partition. */
+    private static List<String> groups(Row row, TopicPartition partition) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> row.name() + i)
+                .filter(group ->
+                        Math.abs(group.hashCode() % OFFSETS_PARTITIONS) == partition.partition())
+                .limit(10)
+                .toList();
+    }
+
+    /** Large enough that ten commits need index entries. */
+    private static Map<TopicPartition, OffsetAndMetadata> offsets(Row row) {
+        return Map.of(first(row.name()), new OffsetAndMetadata(17, "x".repeat(1000)));
+    }
+
+    private static void commit(Row row, TopicPartition partition) throws Exception {
+        for (String group : groups(row, partition)) {
+            admin.alterConsumerGroupOffsets(group, offsets(row)).all().get();
+        }
+    }
+
+    private static void assertCommitted(Row row, TopicPartition partition) throws Exception {
+        for (String group : groups(row, partition)) {
+            assertThat(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get())
+                    .as(group)
+                    .isEqualTo(offsets(row));
+        }
     }
 
     private static List<Row> sample() {
@@ -180,8 +259,8 @@ final class RepairTableTest {
             for (File file : File.values()) {
                 for (Fault fault : Fault.values()) {
                     for (boolean leader : List.of(true, false)) {
-                        rows.add(new Row(topic, file, fault, leader, false));
-                        if (file.isScrubbed()) {
+                        if (file.existsIn(topic)) {
+                            rows.add(new Row(topic, file, fault, leader, false));
                             rows.add(new Row(topic, file, fault, leader, true));
                         }
                     }
@@ -189,7 +268,7 @@ final class RepairTableTest {
             }
         }
         Collections.shuffle(rows, new Random(Scale.seed(1)));
-        return rows.subList(0, Scale.of(24, rows.size()));
+        return rows.subList(0, Scale.of(30, rows.size()));
     }
 
     @Test
@@ -203,7 +282,7 @@ final class RepairTableTest {
 
         assertThat(read("three")).isEqualTo(VALUES);
         Await.until(LIMIT, "the repairs", () -> findings("DAMAGED_LOG").isEmpty());
-        assertReplicasAreEqual("three");
+        assertReplicasAreEqual(first("three"));
     }
 
     @Test
@@ -220,6 +299,63 @@ final class RepairTableTest {
     }
 
     @Test
+    void oneCommandGivesUpOnlyTheCorruptBatchOfARemoteObject() throws Exception {
+        fill(Map.of("remote", Topic.TIERED));
+        mlog("cluster", "backup").ok();
+        mlog("topic", "alter", "remote", "--config", "local.retention.ms=1", "--yes").ok();
+        Await.until(
+                LIMIT,
+                "local retention",
+                () -> {
+                    for (int node : cluster.nodes()) {
+                        if (log(node, first("remote")).contains(VALUES.get(2))) {
+                            return false;
+                        }
+                    }
+                    return true;
+                });
+        Uuid id =
+                admin.describeTopics(List.of("remote"))
+                        .allTopicNames()
+                        .get()
+                        .get("remote")
+                        .topicId();
+        try (Stream<Path> files = Files.walk(store)) {
+            for (Path object :
+                    files.filter(file ->
+                                    file.toString().contains(id.toString())
+                                            && file.toString().endsWith(".data"))
+                            .toList()) {
+                flipText(List.of(object), VALUES.get(2));
+            }
+        }
+
+        try (var stalled = KafkaClients.consumer(cluster.addresses(), Map.of())) {
+            stalled.assign(List.of(first("remote")));
+            stalled.seek(first("remote"), 0);
+            Await.until(
+                    LIMIT,
+                    "the finding",
+                    () -> {
+                        assertThat(stalled.poll(Duration.ofMillis(200)))
+                                .extracting(ConsumerRecord::offset)
+                                .allMatch(offset -> offset < 2);
+                        return findings("REMOTE_OBJECT_MISSING").toString().contains("The repair");
+                    });
+        }
+        assertThat(findings("REMOTE_OBJECT_MISSING"))
+                .singleElement()
+                .asString()
+                .contains("no copy of offset 2.", "mlog topic accept-loss remote --partition 0");
+
+        assertThat(mlog("topic", "accept-loss", "remote", "--partition", "0").ok().out())
+                .contains("gave up offset 2");
+        assertThat(read("remote"))
+                .isEqualTo(VALUES.stream().filter(value -> !value.equals(VALUES.get(2))).toList());
+        assertThat(findings("REMOTE_OBJECT_MISSING")).isEmpty();
+    }
+
+    @Test
     void withoutAnyCopyOneCommandGivesUpOnlyTheCorruptBatch() throws Exception {
         fill(Map.of("lost", Topic.PLAIN));
         for (int node : cluster.nodes()) {
@@ -233,7 +369,7 @@ final class RepairTableTest {
                         findings("DAMAGED_LOG").stream()
                                 .anyMatch(each ->
                                         each.contains(
-                                                "offsets 2. To give them up, run mlog topic accept-loss lost --partition 0")));
+                                                "offset 2. To accept the loss, run mlog topic accept-loss lost --partition 0")));
         assertThat(mlog("why", "topic", "lost").out())
                 .contains("needs attention", "mlog topic accept-loss lost");
         try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
@@ -250,7 +386,7 @@ final class RepairTableTest {
 
         mlog("cluster", "scrub");
         assertThat(mlog("topic", "accept-loss", "lost", "--partition", "0").ok().out())
-                .contains("gave up offsets 2 to 2");
+                .contains("gave up offset 2");
 
         assertThat(read("lost"))
                 .containsExactlyElementsOf(
@@ -260,7 +396,7 @@ final class RepairTableTest {
                                         Stream.of("later"))
                                 .toList());
         mlog("cluster", "scrub").ok();
-        assertThat(directory(follower, "lost").resolve("00000000000000000002-cut-1.log"))
+        assertThat(directory(follower, first("lost")).resolve("00000000000000000002-cut-1.log"))
                 .isNotEmptyFile();
     }
 
@@ -371,39 +507,55 @@ final class RepairTableTest {
         return values;
     }
 
-    private static void assertReplicasAreEqual(String topic) throws IOException {
+    private static void assertReplicasAreEqual(TopicPartition partition) throws IOException {
         for (int node : List.of(2, 3)) {
-            assertThat(log(node, topic)).as("%s on node-%d", topic, node).isEqualTo(log(1, topic));
+            assertThat(log(node, partition))
+                    .as("%s on node-%d", partition, node)
+                    .isEqualTo(log(1, partition));
         }
     }
 
-    private static String log(int node, String topic) throws IOException {
+    private static String log(int node, TopicPartition partition) throws IOException {
         StringBuilder bytes = new StringBuilder();
-        for (Path segment : files(node, topic, ".log")) {
+        for (Path segment : files(node, partition, ".log")) {
+            assertThat(Files.getAttribute(segment, "unix:nlink"))
+                    .as("%s is readable", segment)
+                    .isEqualTo(1);
             bytes.append(Files.readString(segment, StandardCharsets.ISO_8859_1));
         }
         return bytes.toString();
     }
 
-    private static Path file(int node, String topic, File file) throws IOException {
-        List<Path> files = files(node, topic, file.ending);
-        return file == File.LAST_SEGMENT ? files.getLast() : files.getFirst();
-    }
-
-    private static List<Path> files(int node, String topic, String ending) throws IOException {
-        try (Stream<Path> files = Files.list(directory(node, topic))) {
-            return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+    /** Without the saved files. */
+    private static List<Path> files(int node, TopicPartition partition, String ending)
+            throws IOException {
+        try (Stream<Path> files = Files.list(directory(node, partition))) {
+            return files.filter(file ->
+                            file.toString().endsWith(ending)
+                                    && !file.getFileName().toString().contains("-cut-"))
+                    .sorted()
+                    .toList();
         }
     }
 
-    private static Path directory(int node, String topic) {
-        return cluster.node(node).dataDir().resolve(topic + "-0");
+    private static TopicPartition first(String topic) {
+        return new TopicPartition(topic, 0);
     }
 
-    private static void strike(Path path, Fault fault) throws IOException {
+    private static Path directory(int node, TopicPartition partition) {
+        return cluster.node(node).dataDir().resolve(partition.toString());
+    }
+
+    private static void strike(int node, TopicPartition partition, Row row) throws IOException {
+        List<Path> files =
+                files(node, partition, row.file.ending).stream()
+                        .filter(file -> file.toFile().length() > 0)
+                        .toList();
+        assertThat(files).as("%s on node-%d", row.name(), node).isNotEmpty();
+        Path path = row.file == File.LAST_SEGMENT ? files.getLast() : files.getFirst();
         int size = (int) Files.size(path);
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            switch (fault) {
+            switch (row.fault) {
                 case FLIPPED_BIT -> flip(path, size / 2);
                 case ZEROED_BLOCK -> {
                     file.seek(size / 3);
@@ -411,12 +563,14 @@ final class RepairTableTest {
                 }
                 case TRUNCATED -> file.setLength(size / 2);
                 case DELETED -> Files.delete(path);
+                case READ_ERROR ->
+                        FailingFileStore.makeUnreadable(cluster.node(node).dataDir(), path);
             }
         }
     }
 
     private static void flipValue(int node, String topic, int offset) throws IOException {
-        assertThat(flipText(files(node, topic, ".log"), VALUES.get(offset))).isTrue();
+        assertThat(flipText(files(node, first(topic), ".log"), VALUES.get(offset))).isTrue();
     }
 
     private static boolean flipText(List<Path> files, String text) throws IOException {

@@ -26,7 +26,6 @@ public final class BrokerProcess extends TestBroker {
     private static final String JVM_OPTIONS =
             Launch.JVM_OPTIONS + " -Dmlog.roundSpeedup=" + ROUND_SPEEDUP;
 
-    private Optional<String> disk = Optional.empty();
     private Optional<Path> program = Optional.empty();
     private volatile @Nullable Child child;
     private volatile boolean paused;
@@ -88,9 +87,9 @@ public final class BrokerProcess extends TestBroker {
         assertThat(peakBytes).as("peak resident memory").isLessThan(SMALL_CONTAINER_BYTES);
     }
 
-    /** Lets every later start run on one of the disks of {@link DiskServer}. */
+    @Override
     public BrokerProcess disk(String kind) {
-        disk = Optional.of(kind);
+        super.disk(kind);
         return this;
     }
 

@@ -7,6 +7,7 @@ import io.mlog.broker.Version;
 import io.mlog.client.AdminClient;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
+import io.mlog.storage.file.RealFileStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -122,7 +123,9 @@ class JvmBrokerTest {
 
     private JvmIncarnation started() throws Exception {
         var flags = new TestBroker(directory).flagsOn(directory);
-        JvmIncarnation broker = JvmIncarnation.start(BrokerConfig.read(flags, Map.of()), _ -> {});
+        JvmIncarnation broker =
+                JvmIncarnation.start(
+                        BrokerConfig.read(flags, Map.of()), new RealFileStore(), _ -> {});
         Await.until(LIMIT, "the start", broker::hasStarted);
         return broker;
     }

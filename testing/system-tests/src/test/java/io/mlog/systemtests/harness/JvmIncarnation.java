@@ -8,7 +8,7 @@ import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
 import io.mlog.scale.cost.Cost;
 import io.mlog.scale.cost.ThreadOwner;
-import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.file.FileStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +46,11 @@ final class JvmIncarnation extends ThreadOwner {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final Consumer<String> logLines;
+    private final FileStore files;
     private final Thread main;
 
-    private JvmIncarnation(BrokerConfig config, Consumer<String> logLines) {
+    private JvmIncarnation(BrokerConfig config, FileStore files, Consumer<String> logLines) {
+        this.files = files;
         this.logLines = logLines;
         main = Thread.ofPlatform().daemon().name("broker-main").unstarted(() -> run(config));
         main.setContextClassLoader(this);
@@ -69,8 +71,8 @@ final class JvmIncarnation extends ThreadOwner {
     }
 
     /** Begins the start, and returns at once. */
-    static JvmIncarnation start(BrokerConfig config, Consumer<String> logLines) {
-        JvmIncarnation incarnation = new JvmIncarnation(config, logLines);
+    static JvmIncarnation start(BrokerConfig config, FileStore files, Consumer<String> logLines) {
+        JvmIncarnation incarnation = new JvmIncarnation(config, files, logLines);
         incarnation.main.start();
         return incarnation;
     }
@@ -93,7 +95,7 @@ final class JvmIncarnation extends ThreadOwner {
             return BrokerServer.start(
                     config,
                     new BrokerServer.Host(
-                            new RealFileStore(),
+                            files,
                             cluster,
                             Sockets.FASTEST,
                             this::fail,

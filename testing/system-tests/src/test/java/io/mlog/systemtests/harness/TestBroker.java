@@ -3,6 +3,9 @@ package io.mlog.systemtests.harness;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
 import io.mlog.scale.cost.Cost;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.systemtests.disk.DiskServer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,6 +55,7 @@ public sealed class TestBroker implements AutoCloseable permits BrokerProcess {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     final Map<String, String> environment = new HashMap<>();
+    Optional<String> disk = Optional.empty();
     private final List<String> flags = new ArrayList<>();
     private final Path dataDir;
     private final int gossipPort;
@@ -82,6 +86,12 @@ public sealed class TestBroker implements AutoCloseable permits BrokerProcess {
         return this;
     }
 
+    /** Lets every later start run on one of the disks of {@link DiskServer}. */
+    public TestBroker disk(String kind) {
+        disk = Optional.of(kind);
+        return this;
+    }
+
     /** Adds a variable to the environment of every later start. */
     public TestBroker environment(String name, String value) {
         environment.put(name, value);
@@ -103,8 +113,10 @@ public sealed class TestBroker implements AutoCloseable permits BrokerProcess {
         for (int port : List.of(gossipPort, raftPort, rpcPort)) {
             Ports.awaitFree(new InetSocketAddress("127.0.0.1", port));
         }
+        FileStore files =
+                disk.isPresent() ? DiskServer.disk(disk.get(), dataDir) : new RealFileStore();
         JvmIncarnation started =
-                JvmIncarnation.start(BrokerConfig.read(all, environment), this::keep);
+                JvmIncarnation.start(BrokerConfig.read(all, environment), files, this::keep);
         latest = Optional.of(started);
         awaitReady(START_LIMIT, started::hasStarted);
         return Duration.ofNanos(System.nanoTime() - began);
