@@ -7,8 +7,12 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.ConfigEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.backup.Backup;
@@ -27,6 +31,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers that meet a wrong store, or another copy of their cluster. */
 final class StoreGuardTest {
@@ -291,6 +297,46 @@ final class StoreGuardTest {
 
         controller.expect(State.CONFIRMED);
         assertThat(cluster.keys("c/identity/")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHeldVersionRemembersAForeignHistoryUntilTheAdoption(boolean upgraded) throws IOException {
+        StoredCluster held = new StoredCluster("c", cluster.store, MetadataLevel.TIERED_STORAGE);
+        backUp(held.image().stepped(10));
+        Broker follower = new Broker(held, cluster.store, false).expect(State.FOREIGN_HISTORY);
+        held.goBackTo(
+                ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(held.image().stepped(20)))));
+        assertThat(held.image().level()).isEqualTo(MetadataLevel.TIERED_STORAGE);
+        if (upgraded) {
+            held.goBackTo(
+                    ImageReplay.replay(
+                            held.image(),
+                            List.of(new MetadataRecord.LevelRaised(MetadataLevel.SAFEGUARDS))));
+        }
+
+        Broker restarted = new Broker(held, cluster.store, true).expect(State.FOREIGN_HISTORY);
+        restarted.cannotChange();
+        assertThat(restarted.guard.adopt(true).join()).isNotEmpty();
+        restarted.expect(State.FOREIGN_HISTORY);
+
+        restarted.guard.adopt(false).join();
+
+        assertThat(restarted.guard.isConfirmed()).isTrue();
+        follower.expect(State.CONFIRMED);
+        new Broker(held, cluster.store, true).expect(State.CONFIRMED);
+        assertThat(held.image().configs(ConfigOwner.ALL_BROKERS)).isEmpty();
+    }
+
+    @Test
+    void aConflictThatAnEarlierReleaseHasRestoredFromAnotherClusterIsIgnored() {
+        cluster.apply(
+                new MetadataCommand.SetConfigs(
+                        ConfigOwner.ALL_BROKERS,
+                        false,
+                        List.of(new ConfigEdit.Put(ConfigOwner.STORE_CONTESTED, "source"))));
+
+        controller.expect(State.CONFIRMED);
     }
 
     private void work(int rounds) throws IOException {

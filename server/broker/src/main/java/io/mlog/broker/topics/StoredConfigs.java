@@ -23,6 +23,7 @@ import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigChange.Operation;
 import io.mlog.services.ConfigEntry;
 import io.mlog.services.ConfigService;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +109,13 @@ public final class StoredConfigs implements ConfigService {
         MetadataImage image = log.image();
         SetConfigs command;
         try {
-            command = new SetConfigs(owner, replace, edits(owner, changes));
+            List<ConfigEdit> edits = new ArrayList<>(edits(owner, changes));
+            String contested = image.configs(owner).get(ConfigOwner.STORE_CONTESTED);
+            if (replace && contested != null) {
+                // Only an adoption may end the conflict.
+                edits.add(new ConfigEdit.Put(ConfigOwner.STORE_CONTESTED, contested));
+            }
+            command = new SetConfigs(owner, replace, edits);
             if (owner.kind() == ConfigOwner.Kind.GROUP) {
                 Map<String, String> after = after(command, image.configs(owner));
                 groups.get().check(DeadLetterConfigs.withoutAuthors(after));

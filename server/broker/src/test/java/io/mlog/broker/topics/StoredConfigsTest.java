@@ -65,6 +65,18 @@ class StoredConfigsTest {
                         new SetConfigs(BILLING, true, List.of()));
     }
 
+    @Test
+    void replacingAllDynamicConfigsKeepsAForeignHistory() {
+        ConfigOwner all = ConfigOwner.ALL_BROKERS;
+        stored.put(all, Map.of(ConfigOwner.STORE_CONTESTED, "c"));
+        StoredConfigs configs = configs(MetadataLevel.TIERED_STORAGE);
+
+        assertThat(configs.change(Caller.UNRESTRICTED, all, List.of(), true, false)).isCompleted();
+
+        ConfigEdit kept = new ConfigEdit.Put(ConfigOwner.STORE_CONTESTED, "c");
+        assertThat(submitted).containsExactly(new SetConfigs(all, true, List.of(kept)));
+    }
+
     /** {@code kafka-reassign-partitions --verify} takes away limits that were never set. */
     @Test
     void takingAwaySucceedsWhereTheMetadataKeepsNone() {

@@ -1,8 +1,12 @@
 package io.mlog.tiering.identity;
 
 import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.SetStoreIdentity;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.ConfigEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.StoreIdentity;
@@ -109,7 +113,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
     public Verdict verdict() {
         StoreIdentity identity = identity();
         Verdict last = verdict;
-        if (identity.contested()) {
+        if (isContested()) {
             return new Verdict(State.FOREIGN_HISTORY, identity.id(), FOREIGN);
         }
         boolean upgraded =
@@ -182,10 +186,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
 
     private CompletableFuture<List<String>> adopt(Seen seen, boolean dryRun) throws IOException {
         Adoption adoption =
-                new Adoption(
-                        seen.listed.store(),
-                        log.image(),
-                        identity().contested() || isForeign(seen));
+                new Adoption(seen.listed.store(), log.image(), isContested() || isForeign(seen));
         List<String> losses = adoption.losses();
         return (dryRun ? done() : carryOut(adoption, seen)).thenApply(ended -> losses);
     }
@@ -204,18 +205,35 @@ public final class StoreGuard implements RemoteObjects.Gate {
                     establish(seen.listed, identity),
                     () -> {
                         seen.listed.deleteIds();
-                        return done();
+                        return clearContestedConfig();
                     });
         }
         seen.listed.deleteIds();
         seen.listed.deleteMarksBefore(Long.MAX_VALUE);
-        return inspect();
+        return after(clearContestedConfig(), this::inspect);
+    }
+
+    /** Whether the metadata records a foreign history that no adoption has ended. */
+    private boolean isContested() {
+        MetadataImage image = log.image();
+        return image.remote().identity().contested() || hasContestedConfig(image);
+    }
+
+    private static boolean hasContestedConfig(MetadataImage image) {
+        return image.clusterId()
+                .equals(image.configs(ConfigOwner.ALL_BROKERS).get(ConfigOwner.STORE_CONTESTED));
+    }
+
+    private CompletableFuture<Void> clearContestedConfig() {
+        return hasContestedConfig(log.image())
+                ? configure(new ConfigEdit.Reset(ConfigOwner.STORE_CONTESTED))
+                : done();
     }
 
     private CompletableFuture<Void> inspect() throws IOException {
-        if (identity().contested()) {
+        if (isContested()) {
             decide(State.FOREIGN_HISTORY, identity(), FOREIGN);
-            if (context.isController.getAsBoolean()) {
+            if (identity().contested() && context.isController.getAsBoolean()) {
                 objectToDeletions();
             }
             return done();
@@ -283,7 +301,12 @@ public final class StoreGuard implements RemoteObjects.Gate {
         decide(State.FOREIGN_HISTORY, identity, FOREIGN);
         if (log.image().level() < MetadataLevel.SAFEGUARDS) {
             foreignBackup = seen.backups.isEmpty() ? null : seen.backups.getLast();
-            return done();
+            // The evidence does not last: this cluster's index overtakes that of the backup.
+            return log.image().level() < MetadataLevel.TIERED_STORAGE
+                    ? done()
+                    : configure(
+                            new ConfigEdit.Put(
+                                    ConfigOwner.STORE_CONTESTED, log.image().clusterId()));
         }
         if (wasConfirmed && seen.listed.names().contains(IdentityObjects.label(identity))) {
             // To the clone of an idle cluster, its own start looks like a restart. Only this object
@@ -429,12 +452,19 @@ public final class StoreGuard implements RemoteObjects.Gate {
     }
 
     private CompletableFuture<Void> commit(StoreIdentity expected, StoreIdentity next) {
-        return log.submit(new SetStoreIdentity(expected, next))
+        return submit(new SetStoreIdentity(expected, next)).thenRun(() -> requireIdentity(next));
+    }
+
+    private CompletableFuture<Void> configure(ConfigEdit edit) {
+        return submit(new SetConfigs(ConfigOwner.ALL_BROKERS, false, List.of(edit)));
+    }
+
+    private CompletableFuture<Void> submit(MetadataCommand command) {
+        return log.submit(command)
                 .thenAccept(result -> {
                     if (result instanceof CommandResult.Refused refused) {
                         throw refused.toException();
                     }
-                    requireIdentity(next);
                 });
     }
 

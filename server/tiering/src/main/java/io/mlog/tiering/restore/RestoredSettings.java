@@ -63,11 +63,13 @@ final class RestoredSettings {
 
     /**
      * The author of a dead-letter config is restored only with that config. The cluster's name is
-     * not restored, because the source may still be running.
+     * not restored, because the source may still be running. A conflict with a copy of the source
+     * does not concern the new cluster.
      */
     private static boolean isWanted(ConfigOwner owner, String name, MetadataImage target) {
         Optional<String> authored = DeadLetterConfigs.configOf(name);
         return !name.equals(ConfigOwner.CLUSTER_NAME)
+                && !name.equals(ConfigOwner.STORE_CONTESTED)
                 && !target.configs(owner).containsKey(authored.orElse(name))
                 && (authored.isEmpty() || target.level() >= MetadataLevel.SAFEGUARDS);
     }

@@ -52,6 +52,13 @@ class RestoredSettingsTest {
     }
 
     @Test
+    void aConflictWithACopyOfTheSourceIsNotRestored() {
+        var source = Map.of(ConfigOwner.ALL_BROKERS, Map.of(ConfigOwner.STORE_CONTESTED, "source"));
+
+        assertThat(RestoredSettings.configs(source, cluster.image())).isEmpty();
+    }
+
+    @Test
     void aUserOfTheNewClusterGetsNoOldPassword() {
         AccessImage source =
                 AccessImage.EMPTY.with(List.of(new AccessEdit.SetCredential("admin", SECOND)));

@@ -21,6 +21,14 @@ public record ConfigOwner(Kind kind, String name) implements Comparable<ConfigOw
     /** The config of {@link #ALL_BROKERS} that names the cluster. */
     public static final String CLUSTER_NAME = "cluster-name";
 
+    /**
+     * The config of {@link #ALL_BROKERS} that stands for {@link StoreIdentity#contested} at
+     * metadata version 10, which has no store identity. It is no setting, so clients do not see it
+     * and earlier releases ignore it. Its value is the ID of the cluster to which it applies,
+     * because an earlier release copies it in a restore.
+     */
+    public static final String STORE_CONTESTED = "remote-store-contested";
+
     private static final Comparator<ConfigOwner> ORDER =
             Comparator.comparing(ConfigOwner::kind).thenComparing(ConfigOwner::name);
 
