@@ -137,6 +137,9 @@ final class RunningTier {
                                 Instant.ofEpochMilli(
                                         context.deletionClock().limit(context.clock().millis())),
                         threads.timer()::nowMs,
+                        (id, remote, offset, epoch) ->
+                                new WholeLog(objects, index, context.memory(), id)
+                                        .reaches(remote, offset, epoch),
                         settings.deleteDelayMs());
     }
 

@@ -25,7 +25,15 @@ import java.util.Set;
  */
 public record RecoveryPlan(
         MetadataImage image, List<TopicPartition> outOfSync, List<TopicPartition> withoutReplica) {
-    private static final int SKIPPED_EPOCHS = 1_000_000;
+    /** A recovery raises every leader epoch and partition epoch by this much. */
+    public static final int SKIPPED_EPOCHS = 1_000_000;
+
+    /**
+     * A recovery raises the metadata index by this much. Backups in the remote store are ordered by
+     * index, and the lost voters may have written later ones.
+     */
+    public static final long SKIPPED_ENTRIES = 1_000_000_000;
+
     private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000;
 
     /** Plans the recovery from the survivor's last image. */
@@ -84,6 +92,12 @@ public record RecoveryPlan(
                 ImageReplay.replay(before, records),
                 List.copyOf(outOfSync),
                 List.copyOf(withoutReplica));
+    }
+
+    /** The number of recoveries in an image's history, which its skipped indexes show. */
+    public static long recoveriesOf(MetadataImage image) {
+        // Each recovery counts as one command.
+        return (image.appliedIndex() - image.commandCount()) / (SKIPPED_ENTRIES - 1);
     }
 
     /** Several candidates are made eligible, so that the one with the longest log is elected. */

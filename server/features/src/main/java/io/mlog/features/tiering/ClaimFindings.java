@@ -31,7 +31,8 @@ final class ClaimFindings {
 
     private static FindingCause causeOf(ClaimReport claim) {
         return switch (claim) {
-            case ClaimReport.Used _, ClaimReport.Unreadable _ -> FindingCause.OBJECTS_CLAIMED;
+            case ClaimReport.Used _, ClaimReport.Unreadable _, ClaimReport.Recovered _ ->
+                    FindingCause.OBJECTS_CLAIMED;
             case ClaimReport.Returned _, ClaimReport.AwaitingUpgrade _, ClaimReport.Unrestored _ ->
                     FindingCause.TAKE_OVER_HELD;
         };
@@ -62,6 +63,14 @@ final class ClaimFindings {
                             .formatted(
                                     Plural.of(unrestored.partitions(), "partition"),
                                     unrestored.cluster());
+            case ClaimReport.Recovered recovered ->
+                    "Nothing is deleted from the remote store, because it has uploads from before the quorum recovery whose records this cluster may lack, in %s: %s%s. Save what you need. To permanently delete those uploads"
+                            .formatted(
+                                    Plural.of(recovered.partitions(), "partition"),
+                                    String.join(", ", recovered.examples()),
+                                    recovered.partitions() > recovered.examples().size()
+                                            ? " and others"
+                                            : "");
         };
     }
 

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * restore.finished           from now on, this cluster's manifests say what it uses
  * CLUSTER_ID.seen            this cluster has run since that cluster was restored
  * CLUSTER_ID.INDEX.released  an operator gave that cluster up, whose newest backup had that index
+ * recovery-N.settled         no objects are kept for the voters that the Nth quorum recovery lost
  * </pre>
  */
 public final class ClaimFiles {
@@ -168,6 +169,18 @@ public final class ClaimFiles {
 
     void release(String cluster, long backupIndex) throws IOException {
         mark(cluster + "." + backupIndex + ".released");
+    }
+
+    boolean isSettled(long recovery) {
+        return names.contains(settled(recovery));
+    }
+
+    void settle(long recovery) throws IOException {
+        mark(settled(recovery));
+    }
+
+    private static String settled(long recovery) {
+        return "recovery-" + recovery + ".settled";
     }
 
     private void mark(String name) throws IOException {

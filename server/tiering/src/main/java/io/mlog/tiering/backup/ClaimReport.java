@@ -1,5 +1,6 @@
 package io.mlog.tiering.backup;
 
+import java.util.List;
 import java.util.OptionalLong;
 
 /** Why the collector keeps objects for another cluster, until an operator releases that cluster. */
@@ -25,4 +26,13 @@ public sealed interface ClaimReport {
 
     /** The cluster was taken over, but has records that the restore did not bring back. */
     record Unrestored(String cluster, int partitions) implements ClaimReport {}
+
+    /**
+     * The cluster is this one. The voters that a quorum recovery has lost may have uploaded records
+     * that it lacks.
+     *
+     * @param examples some of the partitions, each with its directory
+     */
+    record Recovered(String cluster, int partitions, List<String> examples)
+            implements ClaimReport {}
 }

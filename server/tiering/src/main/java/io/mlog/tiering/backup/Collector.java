@@ -51,6 +51,8 @@ import org.slf4j.LoggerFactory;
  * <p>Objects that a {@link Claimant} uses are kept. A restore stores its claim and then checks that
  * its backup exists. A round deletes backups and then looks for claims. So either the round sees
  * the claim, or the restore does not begin.
+ *
+ * <p>After a quorum recovery, nothing is deleted while the store may have {@link LostUploads}.
  */
 public final class Collector {
     private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
@@ -80,6 +82,7 @@ public final class Collector {
 
     private final InheritedObjects inherited;
     private final Claimants claimants;
+    private final LostUploads lostUploads;
     private final AtomicBoolean surveying = new AtomicBoolean();
     private final AtomicLong rounds = new AtomicLong();
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -88,14 +91,21 @@ public final class Collector {
         void run() throws IOException;
     }
 
-    /** For a clock that is never set. */
+    /** Reads this cluster's remote logs. Blocks. */
+    public interface StoredBatches {
+        /** Whether the log's records of {@code leaderEpoch} reach {@code offset}. */
+        boolean reach(TopicIdPartition partition, RemoteLog log, long offset, int leaderEpoch)
+                throws IOException;
+    }
+
+    /** For a clock that is never set. Only a release ends the pause for lost uploads. */
     public Collector(
             RemoteObjects objects,
             MetadataLog log,
             Executor workers,
             InstantSource clock,
             long delayMs) {
-        this(objects, log, workers, clock, clock::millis, delayMs);
+        this(objects, log, workers, clock, clock::millis, (_, _, _, _) -> false, delayMs);
     }
 
     public Collector(
@@ -104,6 +114,7 @@ public final class Collector {
             Executor workers,
             InstantSource clock,
             LongSupplier monotonicMs,
+            StoredBatches batches,
             long delayMs) {
         this.objects = objects;
         this.log = log;
@@ -112,6 +123,7 @@ public final class Collector {
         this.delayMs = delayMs;
         this.inherited = new InheritedObjects(objects, this::delete);
         this.claimants = new Claimants(objects);
+        this.lostUploads = new LostUploads(objects, log::image, batches);
     }
 
     /** Starts a round, unless one is in progress. */
@@ -144,6 +156,7 @@ public final class Collector {
         if (surveying.compareAndSet(false, true)) {
             workers.execute(() -> {
                 try {
+                    surveyLostUploads();
                     MetadataImage now = log.image();
                     var _ = claimants.find(now);
                     var _ = inherited.owners(now);
@@ -157,20 +170,34 @@ public final class Collector {
         }
     }
 
+    private void surveyLostUploads() {
+        try {
+            var _ = lostUploads.mayExist();
+        } catch (IOException failure) {
+            LOG.debug("the uploads from before the quorum recovery cannot be checked", failure);
+        }
+    }
+
     /** The clusters for which objects are kept, as last seen. */
     public List<ClaimReport> claims() {
-        return Stream.concat(claimants.reports(), inherited.reports())
+        return Stream.of(claimants.reports(), inherited.reports(), lostUploads.report().stream())
+                .flatMap(reports -> reports)
                 .sorted(Comparator.comparing(ClaimReport::cluster))
                 .toList();
     }
 
     /**
-     * Stops keeping objects for another cluster. Blocks.
+     * Stops keeping objects for another cluster, or with this cluster's own ID, for the voters that
+     * a quorum recovery has lost. Blocks.
      *
      * @throws MlogException if the store has no such cluster, or the metadata version is held
      */
     public void release(String cluster) throws IOException {
         ObjectStore store = objects.store();
+        if (cluster.equals(objects.cluster()) && lostUploads.release()) {
+            LOG.info("the unused uploads from before the quorum recovery will be deleted");
+            return;
+        }
         if (cluster.equals(objects.cluster()) || !StoredLogs.clusters(store).contains(cluster)) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
@@ -221,7 +248,9 @@ public final class Collector {
         Queue<Work> work = new ConcurrentLinkedQueue<>();
         attempt(() -> {
             renewClaim(now);
-            plan(topics, work);
+            if (!lostUploads.mayExist()) {
+                plan(topics, work);
+            }
         });
         return work;
     }

@@ -62,16 +62,10 @@ public final class WholeLog {
 
     /** The leader epoch of the batch that contains {@code offset}. Downloads only its chunk. */
     public int epochAt(RemoteLog log, long offset) throws IOException {
-        Extent object = index.objectOf(partition, log, offset);
-        Footer.Chunk chunk =
-                index.footer(partition, object).chunks().stream()
-                        .filter(each -> each.end() > offset)
-                        .findFirst()
-                        .orElseThrow();
         int[] epoch = {-1};
-        download(
-                object,
-                chunk,
+        downloadChunkOf(
+                log,
+                offset,
                 batches -> {
                     for (int at = 0;
                             at < batches.limit() && BatchHeader.baseOffset(batches, at) <= offset;
@@ -80,6 +74,39 @@ public final class WholeLog {
                     }
                 });
         return epoch[0];
+    }
+
+    /**
+     * Whether the chunk of {@code offset} has a record of that leader epoch at or after the offset.
+     * Gaps are no evidence.
+     */
+    public boolean reaches(RemoteLog log, long offset, int leaderEpoch) throws IOException {
+        boolean[] found = {false};
+        downloadChunkOf(
+                log,
+                offset,
+                batches -> {
+                    for (int at = 0;
+                            at < batches.limit();
+                            at += BatchHeader.sizeBytes(batches, at)) {
+                        found[0] |=
+                                BatchHeader.lastOffset(batches, at) >= offset
+                                        && BatchHeader.leaderEpoch(batches, at) == leaderEpoch
+                                        && BatchHeader.recordCount(batches, at) > 0;
+                    }
+                });
+        return found[0];
+    }
+
+    private void downloadChunkOf(RemoteLog log, long offset, Consumer<ByteBuffer> sink)
+            throws IOException {
+        Extent object = index.objectOf(partition, log, offset);
+        Footer.Chunk chunk =
+                index.footer(partition, object).chunks().stream()
+                        .filter(each -> each.end() > offset)
+                        .findFirst()
+                        .orElseThrow();
+        download(object, chunk, sink);
     }
 
     private void download(Extent object, Footer.Chunk chunk, Consumer<ByteBuffer> sink)

@@ -3,6 +3,7 @@ package io.mlog.systemtests.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
+import io.mlog.model.TopicId;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
@@ -162,6 +164,41 @@ abstract class QuorumMistakes {
             workload.write("orders", 50, 100);
             workload.assertHas("orders", 100);
             backUp(first);
+        }
+    }
+
+    @Test
+    void aRecoveredClusterKeepsTheUploadsOfAnUnknownTopicUntilTheyAreReleased() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
+            StoreDirectory store = startTiered(cluster);
+            BrokerProcess survivor = cluster.node(1);
+            new Workload(survivor.address()).write("orders", 0, 10);
+            backUp(survivor);
+            cluster.awaitConverged();
+            cluster.kill9();
+            // An upload after the last history mark, to a topic that the survivor has missed.
+            Path upload;
+            try (Stream<Path> clusters = Files.list(store.root())) {
+                upload =
+                        clusters.filter(each -> Files.isDirectory(each.resolve("logs")))
+                                .findAny()
+                                .orElseThrow()
+                                .resolve("logs/" + new TopicId(9, 9) + "/0")
+                                .resolve("0000000001-0000000000-%016x-%020d.data".formatted(1, 0));
+            }
+            Files.createDirectories(upload.getParent());
+            Files.write(upload, new byte[1]);
+
+            String data = survivor.dataDir().toString();
+            Commands.run(LIMIT, Launch.bin("mlog", "cluster", "recover", data, "--yes")).ok();
+            survivor.inJvm().start();
+
+            Why why = new Why(survivor.address());
+            Finding kept = why.await("OBJECTS_CLAIMED");
+            assertThat(kept.sentence()).contains("quorum recovery", "an unknown topic");
+            assertThat(upload).exists();
+            why.run(kept, "mlog remote release").ok();
+            why.awaitNo("OBJECTS_CLAIMED");
         }
     }
 

@@ -31,7 +31,8 @@ final class ReleaseCommand implements Callable<Integer> {
             names = "--cluster",
             paramLabel = "ID",
             required = true,
-            description = "A restored cluster, or a cluster that this one has taken over.")
+            description =
+                    "A restored cluster, or a cluster that this one has taken over. After a quorum recovery, this cluster's own ID releases the lost voters' uploads.")
     private String cluster = "";
 
     @Mixin private Confirmation confirmation = new Confirmation();

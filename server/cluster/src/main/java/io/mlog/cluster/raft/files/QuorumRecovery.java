@@ -34,12 +34,6 @@ import org.apache.ratis.util.MD5FileUtil;
 public final class QuorumRecovery {
     private static final long SKIPPED_TERMS = 1_000_000;
 
-    /**
-     * Backups in the remote store are ordered by index, and the lost voters may have written later
-     * ones.
-     */
-    private static final long SKIPPED_ENTRIES = 1_000_000_000;
-
     private final Path directory;
     private final Path group;
     private final PeerId self;
@@ -148,7 +142,7 @@ public final class QuorumRecovery {
     }
 
     private void writeGroup(Path target) throws IOException {
-        long index = before.appliedIndex() + SKIPPED_ENTRIES;
+        long index = before.appliedIndex() + RecoveryPlan.SKIPPED_ENTRIES;
         Path snapshots = Files.createDirectories(target.resolve("sm"));
         Path snapshot = snapshots.resolve("snapshot." + term + "_" + index);
         DurableFile.replace(
