@@ -5,6 +5,7 @@ import io.mlog.cluster.raft.files.DurableIndexFile;
 import io.mlog.cluster.raft.files.LostVoters;
 import io.mlog.cluster.raft.files.PrivateFiles;
 import io.mlog.cluster.raft.files.QuorumFiles;
+import io.mlog.cluster.raft.files.UnreadableFiles;
 import io.mlog.cluster.raft.rpc.Followers;
 import io.mlog.cluster.raft.rpc.ForwardedCommands;
 import io.mlog.cluster.raft.rpc.LeaderService;
@@ -111,6 +112,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         this.fatal = fatal;
         privateFiles = new PrivateFiles(settings.directory());
         privateFiles.restrict();
+        new UnreadableFiles(settings.directory(), settings.groupDirectory())
+                .moveAside(settings.self());
         QuorumFiles quorumFiles = new QuorumFiles(settings.groupDirectory());
         quorumFiles.repair(settings.self());
         StoredQuorum stored = StoredQuorum.open(settings);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Voters whose metadata log is shorter than what they have acknowledged, or only seems to be. */
@@ -182,6 +183,108 @@ class LostEntriesTest {
             assertThat(Path.of(directory + ".corrupt")).doesNotExist();
             assertThat(cluster.fatal).isEmpty();
         }
+    }
+
+    @Test
+    void aVoterThatCannotReadItsLogElectsNobodyUntilItHasCaughtUp() throws Exception {
+        try (Cluster cluster = Cluster.of(root, 3)) {
+            cluster.stop("c");
+            cluster.done("a", CHANGE);
+            crash(cluster, "a", "b");
+            Path directory = cluster.member("b").directory;
+            Path segment = makeUnreadable(directory, "log_inprogress_.*").getFirst();
+
+            cluster.restart("b");
+            cluster.restart("c");
+            awaitAbstention(cluster, "c", "b");
+            Path copy = Path.of(directory + ".corrupt");
+            assertThat(copy.resolve("current").resolve(segment.getFileName())).isDirectory();
+            cluster.stop("b");
+            cluster.restart("b");
+            assertThat(cluster.log("b").abstaining()).as("after a restart").containsExactly("b");
+            cluster.restart("a");
+
+            cluster.awaitProducerIds(1);
+            eventually("b votes again", () -> cluster.log("b").abstaining().isEmpty());
+            assertThat(copy).doesNotExist();
+        }
+    }
+
+    @Test
+    void everyKindOfUnreadableFileIsReplaced() throws Exception {
+        try (Cluster cluster = new Cluster(root, 20, 30_000)) {
+            cluster.grow(3);
+            int changes = 0;
+            for (; changes < 50; changes++) {
+                cluster.done("a", CHANGE);
+            }
+            Path directory = cluster.member("c").directory;
+            for (String names :
+                    List.of(
+                            "raft-meta|raft-meta.conf.copy|durable-index",
+                            "raft-meta.copy|raft-meta.conf|snapshot.*md5",
+                            "snapshot[._0-9]*",
+                            "snapshot.*|log_.*")) {
+                cluster.awaitProducerIds(changes);
+                cluster.stop("c");
+                makeUnreadable(directory, names);
+
+                cluster.restart("c");
+
+                cluster.done("c", CHANGE);
+                cluster.awaitProducerIds(++changes);
+                eventually("c votes again", () -> cluster.log("c").abstaining().isEmpty());
+                assertThat(Path.of(directory + ".corrupt")).as(names).doesNotExist();
+            }
+            assertThat(cluster.fatal).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raft-meta|raft-meta.copy, last vote is unknown",
+        "raft-meta.conf.*, the voters are unknown",
+        "durable-index|log_.*, unknown which entries"
+    })
+    void aVoterThatCannotReadWhatItHasPromisedDoesNotStart(String names, String reason)
+            throws Exception {
+        try (Cluster cluster = Cluster.of(root, 3)) {
+            cluster.stop("c");
+            Path directory = cluster.member("c").directory;
+            List<Path> unreadable = makeUnreadable(directory, names);
+
+            assertThatThrownBy(() -> cluster.restart("c")).hasMessageContaining(reason);
+
+            assertThat(unreadable).allMatch(Files::exists);
+            assertThat(Path.of(directory + ".corrupt")).doesNotExist();
+        }
+    }
+
+    @Test
+    void theOnlyVoterKeepsAnUnreadableLogAndDoesNotStart() throws Exception {
+        Path directory = root.resolve("raft");
+        Node.start(Node.settings(directory)).found().close();
+        List<Path> unreadable = makeUnreadable(directory, "log_.*");
+
+        assertThatThrownBy(() -> Node.start(Node.settings(directory)))
+                .hasMessageContainingAll(unreadable.getFirst().toString(), "no other voter");
+
+        assertThat(unreadable).allMatch(Files::exists);
+    }
+
+    /** Reading a directory fails with the same exception as EIO. */
+    private static List<Path> makeUnreadable(Path directory, String names) throws IOException {
+        List<Path> matching =
+                files(directory).stream()
+                        .filter(file -> file.getFileName().toString().matches(names))
+                        .sorted()
+                        .toList();
+        assertThat(matching).isNotEmpty();
+        for (Path file : matching) {
+            Files.delete(file);
+            Files.createDirectory(file);
+        }
+        return matching;
     }
 
     /** Release 0.3.0 neither updates the file, nor lowers it when it truncates the log. */

@@ -234,7 +234,11 @@ public final class CheckedLog {
     }
 
     private Path corruptCopy() {
-        return sibling(".corrupt");
+        return corruptCopyOf(directory);
+    }
+
+    static Path corruptCopyOf(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + ".corrupt");
     }
 
     private Path sibling(String suffix) {
