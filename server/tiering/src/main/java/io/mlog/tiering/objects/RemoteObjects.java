@@ -41,6 +41,7 @@ public final class RemoteObjects implements AutoCloseable {
     private final LongAdder uploadedBytes = new LongAdder();
     private final LongAdder downloadedBytes = new LongAdder();
     private final LongAdder corruptReads = new LongAdder();
+    private final LongAdder repairs = new LongAdder();
     private volatile @Nullable ObjectStore store;
 
     /** Creates the store's client, or fails with the reason why there is none. */
@@ -266,7 +267,16 @@ public final class RemoteObjects implements AutoCloseable {
                         .formatted(position, position + length - 1, key));
     }
 
+    /** Counts the upload of a replacement for a corrupt or missing object. */
+    public void countRepair() {
+        repairs.increment();
+    }
+
     public void collect(Samples samples) {
+        samples.counter(
+                "mlog_remote_repairs",
+                "Corrupt or missing objects for which a replacement was uploaded.",
+                (double) repairs.sum());
         samples.counter(
                 "mlog_remote_uploaded_bytes",
                 "Bytes written to the remote store for partitions.",

@@ -241,6 +241,7 @@ public final class ObjectRepair {
             throw new IOException(
                     "the remote log no longer has the object " + Keys.of(replica.id(), object));
         }
+        objects.countRepair();
         draft.startAt(remote.start());
         return draft.write();
     }

@@ -258,6 +258,7 @@ public final class StoredRecords {
                 throw failure;
             }
             objects.put(replica.id(), name, ObjectStore.Content.of(copy));
+            objects.countRepair();
             LOG.warn(
                     "an object of {} was uploaded again: {}", replica.name(), failure.getMessage());
             return read.run();
@@ -347,6 +348,7 @@ public final class StoredRecords {
             if (!object.uploadAs(replica.name(), replica.id(), lost)) {
                 return false;
             }
+            objects.countRepair();
         } finally {
             held.forEach(RecordsSlice::release);
         }

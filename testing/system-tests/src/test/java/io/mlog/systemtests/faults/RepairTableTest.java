@@ -353,6 +353,8 @@ final class RepairTableTest {
         assertThat(read("remote"))
                 .isEqualTo(VALUES.stream().filter(value -> !value.equals(VALUES.get(2))).toList());
         assertThat(findings("REMOTE_OBJECT_MISSING")).isEmpty();
+        assertThat(cluster.node(cluster.leader(1, "remote")).http("/metrics").body())
+                .containsPattern("mlog_remote_repairs_total [1-9]");
     }
 
     @Test
