@@ -21,12 +21,13 @@ import java.util.List;
 public final class DiskServer {
     private DiskServer() {}
 
-    /** Runs the broker until the process is killed. */
+    /** Runs the broker until the process is stopped or killed. */
     public static void main(String[] args) throws Exception {
         List<String> words = List.of(args);
         BrokerConfig config = BrokerConfig.read(words.subList(1, words.size()), System.getenv());
         FileStore disk = disk(words.getFirst(), config.storage().dataDir());
         try (BrokerServer broker = BrokerServer.start(config, disk)) {
+            Runtime.getRuntime().addShutdownHook(new Thread(broker::close));
             broker.awaitTermination();
         }
     }

@@ -553,7 +553,14 @@ final class RepairTableTest {
                 files(node, partition, row.file.ending).stream()
                         .filter(file -> file.toFile().length() > 0)
                         .toList();
-        assertThat(files).as("%s on node-%d", row.name(), node).isNotEmpty();
+        assertThat(files)
+                .as(
+                        "%s in %s",
+                        row.name(),
+                        files(node, partition, "").stream()
+                                .map(file -> file + ": " + file.toFile().length())
+                                .toList())
+                .isNotEmpty();
         Path path = row.file == File.LAST_SEGMENT ? files.getLast() : files.getFirst();
         int size = (int) Files.size(path);
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
