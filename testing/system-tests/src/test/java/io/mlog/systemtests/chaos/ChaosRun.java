@@ -29,6 +29,7 @@ final class ChaosRun {
     private final ProcessFaults processes;
     private final NetworkFaults network;
     private final DiskFaults disks;
+    private final ClockFaults clocks;
     private final SecretChanges secrets;
     private final Map<String, Integer> counts = new TreeMap<>();
     private Duration longestRecovery = Duration.ZERO;
@@ -43,6 +44,7 @@ final class ChaosRun {
         this.processes = new ProcessFaults(stage);
         this.network = new NetworkFaults(stage);
         this.disks = new DiskFaults(stage);
+        this.clocks = new ClockFaults(stage, clusters);
         this.secrets = new SecretChanges(stage);
     }
 
@@ -109,6 +111,7 @@ final class ChaosRun {
             case Fault.RollingRestart() -> processes.restart(step, cluster.nodes());
             case Fault.DeleteRecords(boolean killed) -> processes.deleteRecords(step, killed);
             case Fault.Pause(Target target) -> processes.pause(step, stage.resolve(target));
+            case Fault.ClockStep() -> clocks.stepAhead(step);
             case Fault.Isolate(Target target) -> network.isolate(step, stage.resolve(target));
             case Fault.Cut(Target target, Fault.Neighbour neighbour) -> {
                 int node = stage.resolve(target);

@@ -65,6 +65,7 @@ class ChaosTest {
                     "FullDisk",
                     "HangingDisk",
                     "CorruptBatch",
+                    "ClockStep",
                     "SwappedDisks");
 
     /**
@@ -186,12 +187,17 @@ class ChaosTest {
         Optional<String> whyNot = FaultyDisk.whyNot();
         whyNot.ifPresent(
                 reason -> System.out.println("chaos: no disk hangs in this run, since " + reason));
+        boolean stepsClock = ClockFaults.isPossible();
+        if (!stepsClock) {
+            System.out.println("chaos: no clock is stepped in this run, since gcc is missing");
+        }
         String byDefault = Launch.CI_SCALE ? String.join(",", CI_FAULTS) : "";
         Set<String> wanted = wanted(System.getProperty("mlog.chaos.faults", byDefault));
         return fault ->
                 wanted.contains(fault.getClass().getSimpleName())
                         && switch (fault) {
                             case Fault.HangingDisk _ -> whyNot.isEmpty();
+                            case Fault.ClockStep _ -> stepsClock;
                             case Fault.RenewCertificates _, Fault.ReplaceKey _ ->
                                     cluster.secureFiles().isPresent();
                             case Fault _ -> true;

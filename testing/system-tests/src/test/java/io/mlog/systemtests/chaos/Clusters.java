@@ -29,6 +29,7 @@ record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
             main.node(node).flag("--election-wait-ms", "3000").flag("--balance-settle-ms", "1000");
             Tiering.configure(main.node(node), store());
         }
+        ClockFaults.prepare(this);
         standby.logTo(folder.resolve("standby"));
         standby.node(1).flag("--remote-storage-default=true");
         Tiering.configure(standby.node(1), folder.resolve("standby/store"));

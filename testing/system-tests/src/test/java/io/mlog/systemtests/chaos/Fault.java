@@ -38,6 +38,9 @@ sealed interface Fault {
     /** SIGSTOP, SIGCONT afterwards. */
     record Pause(Target target) implements Fault {}
 
+    /** The wall clock of node 2 is ahead by more than the retention time, and is then corrected. */
+    record ClockStep() implements Fault {}
+
     /** Nothing passes between the node and the others; clients reach it. */
     record Isolate(Target target) implements Fault {}
 
@@ -112,6 +115,7 @@ sealed interface Fault {
                     ReplaceKey _ ->
                     false;
             case Pause _,
+                    ClockStep _,
                     Isolate _,
                     Cut _,
                     CutOneWay _,

@@ -41,7 +41,8 @@ final class Schedule {
                     s -> new Fault.StoreOutage(),
                     s -> new Fault.RenewCertificates(),
                     s -> new Fault.ReplaceKey(s.target()),
-                    s -> new Fault.CorruptBatch(s.target()));
+                    s -> new Fault.CorruptBatch(s.target()),
+                    s -> new Fault.ClockStep());
 
     private static final List<Target> TARGETS = List.of(Target.values());
 

@@ -23,6 +23,8 @@ final class Tiering {
     /** The time between uploads, segment rolls and compactions. */
     static final String INTERVAL_MS = Integer.toString(Scale.of(15_000, 10_000));
 
+    static final int RETENTION_CHECK_MS = 1000;
+
     private Tiering() {}
 
     static void configure(BrokerProcess broker, Path store) throws IOException {
@@ -30,7 +32,7 @@ final class Tiering {
                 .flag("--remote-upload-ms", INTERVAL_MS)
                 .flag("--remote-delete-delay-ms", "30000")
                 .flag("--local-retention-ms", "1000")
-                .flag("--retention-check-interval-ms", "1000")
+                .flag("--retention-check-interval-ms", Integer.toString(RETENTION_CHECK_MS))
                 .flag("--compaction-check-interval-ms", INTERVAL_MS);
     }
 

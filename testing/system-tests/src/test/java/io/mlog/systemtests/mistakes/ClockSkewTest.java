@@ -3,11 +3,9 @@ package io.mlog.systemtests.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
-import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.ClockLibrary;
 import io.mlog.systemtests.harness.ClusterProcesses;
-import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
-import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Tools;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Files;
@@ -29,7 +27,8 @@ final class ClockSkewTest {
     @Test
     void aLeaderWhoseClockJumpsExpiresOnlyWhatHasExpiredForTheMajority(@TempDir Path directory)
             throws Exception {
-        String library = slowClock(directory);
+        Tools.requireOrSkip("gcc");
+        String library = ClockLibrary.compileInto(directory);
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
             for (int node : cluster.nodes()) {
                 Path slow = Files.createFile(directory.resolve("slow-" + node));
@@ -70,14 +69,5 @@ final class ClockSkewTest {
         try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
             producer.send(new ProducerRecord<>("orders", 0, timestampMs, null, value)).get();
         }
-    }
-
-    private static String slowClock(Path directory) throws Exception {
-        Tools.requireOrSkip("gcc");
-        String library = directory.resolve("slow-clock.so").toString();
-        Path source = Checkout.root().resolve("testing/system-tests/src/test/c/slow-clock.c");
-        Commands.run(LIMIT, Launch.of("gcc", "-shared", "-fPIC", "-o", library, source.toString()))
-                .ok();
-        return library;
     }
 }
