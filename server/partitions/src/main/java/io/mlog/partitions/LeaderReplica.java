@@ -309,8 +309,8 @@ final class LeaderReplica implements Role {
         }
         long stamp = -1;
         if (replica.settings().stampsOnAppend()) {
-            BatchStamp.logAppendTime(batches, at, now);
-            stamp = now;
+            stamp = replica.context().deletionClock().stampMs(now);
+            BatchStamp.logAppendTime(batches, at, stamp);
         }
         long baseOffset = replica.log().append(batches, leadership.leaderEpoch(), now);
         long endOffset = replica.log().logEndOffset();

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader whose clock is ahead of the time that other brokers have confirmed. */
+/** A leader whose clock differs from the clocks of the other brokers. */
 final class DeletionTimeTest extends ThreeReplicas {
     @BeforeEach
     void leadAlone() {
@@ -33,6 +33,36 @@ final class DeletionTimeTest extends ThreeReplicas {
 
         leader.confirmedMs++;
         assertThat(leader.partition.maintenance().clean()).isOne();
+    }
+
+    @Test
+    void recordsThatASlowClockHasAppendedStayForTheirRetentionAfterItsCorrection() {
+        long errorMs = appendWhileAPeerIsAhead();
+
+        time.pass(errorMs + 60_000);
+        assertThat(leader.partition.maintenance().clean()).isZero();
+
+        time.pass(1);
+        assertThat(leader.partition.maintenance().clean()).isOne();
+    }
+
+    @Test
+    void aTimestampFromTheFastClockOfAPeerDoesNotDelayRetention() {
+        appendWhileAPeerIsAhead();
+
+        time.pass(60_001);
+        assertThat(leader.partition.maintenance().clean()).isOne();
+    }
+
+    /** Returns the difference between the clocks. */
+    private long appendWhileAPeerIsAhead() {
+        time.pass(1_800_000_000_000L); // Retention ignores timestamps from before the year 2000.
+        configure(Map.of("retention.ms", "60000", "message.timestamp.type", "LogAppendTime"));
+        leader.peerAheadMs = 86_400_000;
+        leader.produce(Acks.LEADER, "a");
+        leader.flush();
+        assertThat(leader.answer().logAppendTimeMs()).isEqualTo(time.millis() + leader.peerAheadMs);
+        return leader.peerAheadMs;
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.image.TopicSettings.Compaction;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.HighWatermark.Durability;
@@ -82,6 +83,9 @@ final class Node implements AutoCloseable {
     /** Records expire by no later time than this. */
     long confirmedMs = Long.MAX_VALUE;
 
+    /** How far the latest clock of another broker is ahead of this broker's clock. */
+    long peerAheadMs;
+
     int fetchable;
     long boot;
     Durability durability = Durability.GROUP;
@@ -151,7 +155,17 @@ final class Node implements AutoCloseable {
                                     return questions.getLast();
                                 },
                                 tier,
-                                nowMs -> Math.min(nowMs, confirmedMs)));
+                                new DeletionClock() {
+                                    @Override
+                                    public long limit(long nowMs) {
+                                        return Math.min(nowMs, confirmedMs);
+                                    }
+
+                                    @Override
+                                    public long stampMs(long nowMs) {
+                                        return nowMs + peerAheadMs;
+                                    }
+                                }));
         hosted.add(opened);
         return opened;
     }

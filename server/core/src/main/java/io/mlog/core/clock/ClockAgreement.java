@@ -120,6 +120,19 @@ public final class ClockAgreement {
         return uptimeMs + Math.max(earliestMs, Math.min(offsetMs, latestMs));
     }
 
+    /**
+     * The timestamp for records of a {@code LogAppendTime} topic. A clock that may be slow yields
+     * to the majority or, if no majority decides, to the later clock. A timestamp that is too early
+     * deletes its records early, whereas retention ignores a timestamp in the future.
+     */
+    public long stampMs(long wallMs, long uptimeMs) {
+        if (peerOffsetsMs.length == 0) {
+            return wallMs;
+        }
+        long laterMs = uptimeMs + notPassedMs(wallMs - uptimeMs);
+        return laterMs > wallMs + TOLERANCE_MS ? laterMs : datingMs(wallMs, uptimeMs);
+    }
+
     public Status status(long wallMs, long uptimeMs) {
         long offsetMs = wallMs - uptimeMs;
         if (isUnknown()) {

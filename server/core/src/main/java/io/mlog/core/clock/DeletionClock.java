@@ -13,4 +13,12 @@ public interface DeletionClock {
      * never date anything with it: that data would expire early.
      */
     long limit(long nowMs);
+
+    /**
+     * The timestamp for records of a {@code LogAppendTime} topic, which is at least {@code nowMs}.
+     * It is later if this broker's clock may be slow, so that the records do not expire early.
+     */
+    default long stampMs(long nowMs) {
+        return nowMs;
+    }
 }

@@ -50,11 +50,7 @@ class ClockAgreementTest {
             long dating,
             long ahead,
             @Nullable Boolean outvoted) {
-        tick(
-                Stream.of(peers.split(" "))
-                        .map(minutes -> BOOT_MS + Long.parseLong(minutes) * MINUTE_MS)
-                        .toList(),
-                silent);
+        tick(offsetsMs(peers), silent);
 
         // Neither the jump nor the passing time needs another tick.
         errorMs = own * MINUTE_MS;
@@ -69,6 +65,31 @@ class ClockAgreementTest {
                                 : new Status.Skewed(ahead * MINUTE_MS, outvoted));
     }
 
+    /** All times are errors in minutes. */
+    @ParameterizedTest
+    @CsvSource({
+        // own, peers, silent, stamp
+        "  -5, 0,          0,  -5",
+        "  -6, 0,          0,   0",
+        "-900, 0,          1,   0",
+        "   0, -900,       1,   0",
+        "   0, 900,        1, 900",
+        " 900, 0,          1, 900",
+        "-900, 0 0,        0,   0",
+        " 900, 0 0,        0,   5",
+        "   0, 0 900,      0,   0",
+        "-900, -900 0 0,   0,   0",
+        "-900, -900 0,     2,   0",
+        "   0, 0 0 900,    1,   0"
+    })
+    void recordsAreStampedWithTheLaterClockUnlessAMajorityDecides(
+            long own, String peers, int silent, long stamp) {
+        tick(offsetsMs(peers), silent);
+        errorMs = own * MINUTE_MS;
+
+        assertThat(agreement.stampMs(wallMs(), uptimeMs)).isEqualTo(trueMs() + stamp * MINUTE_MS);
+    }
+
     @Test
     void aBrokerThatHasHeardNoPeerNeverConfirmsItsOwnTime() {
         tick(List.of(), 2);
@@ -77,6 +98,7 @@ class ClockAgreementTest {
 
         assertThat(deletionMs()).isZero();
         assertThat(agreement.datingMs(wallMs(), uptimeMs)).isEqualTo(wallMs());
+        assertThat(agreement.stampMs(wallMs(), uptimeMs)).isEqualTo(wallMs());
         assertThat(status()).isEqualTo(new Status.Unknown());
     }
 
@@ -127,6 +149,12 @@ class ClockAgreementTest {
         tick(List.of(), 1);
 
         assertThat(deletionMs()).isEqualTo(wallMs());
+    }
+
+    private static List<Long> offsetsMs(String errorsInMinutes) {
+        return Stream.of(errorsInMinutes.split(" "))
+                .map(minutes -> BOOT_MS + Long.parseLong(minutes) * MINUTE_MS)
+                .toList();
     }
 
     private void passAlone(long ms) {

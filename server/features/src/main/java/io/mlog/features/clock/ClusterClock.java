@@ -92,6 +92,11 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     }
 
     @Override
+    public long stampMs(long nowMs) {
+        return Math.max(nowMs, agreement.stampMs(wall.millis(), timer.nowMs()));
+    }
+
+    @Override
     public long millis() {
         return agreement.datingMs(wall.millis(), timer.nowMs());
     }

@@ -61,6 +61,17 @@ class ClusterClockTest {
     }
 
     @Test
+    void aSlowClockStampsWithTheOnlyOtherClockAndDeletesByItsOwn() {
+        errorMs = -9 * DAY_MS;
+        failures.put(3, ErrorCode.REQUEST_TIMED_OUT);
+        ClusterClock clock = firstOf(3);
+        pass(clock, 1000);
+
+        assertThat(clock.stampMs(clock.millis())).isEqualTo(time.millis());
+        assertThat(deletionMs(clock)).isEqualTo(time.millis() + errorMs);
+    }
+
+    @Test
     void theLastReadingsOfOfflinePeersStillOutvoteAJump() {
         ClusterClock clock = firstOf(3);
         pass(clock, 1000);
