@@ -96,6 +96,7 @@ final class BrokerLife {
     private @Nullable BrokerSession session;
     private boolean serves;
     private long actedIndex;
+    private boolean readAnotherClock;
 
     BrokerLife(
             SimulatedBroker machine, Lifetime lifetime, Machines machines, RandomGenerator random)
@@ -129,7 +130,11 @@ final class BrokerLife {
                                         machine.id(),
                                         machine.nodeId(),
                                         seat::image,
-                                        new ClockRequests(machine.id(), lifetime, machines),
+                                        new ClockRequests(
+                                                machine.id(),
+                                                lifetime,
+                                                machines,
+                                                () -> readAnotherClock = true),
                                         machine.clock(),
                                         lifetime))
                         : Optional.empty();
@@ -469,6 +474,10 @@ final class BrokerLife {
 
     Lifetime lifetime() {
         return lifetime;
+    }
+
+    boolean hasReadAnotherClock() {
+        return readAnotherClock;
     }
 
     long bootEpoch() {

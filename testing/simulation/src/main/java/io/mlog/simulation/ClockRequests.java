@@ -11,7 +11,8 @@ import io.mlog.protocol.RpcResponse;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends one process's {@link DescribeClock} requests over the simulated network. */
-record ClockRequests(int self, Lifetime lifetime, Machines machines) implements BrokerClient {
+record ClockRequests(int self, Lifetime lifetime, Machines machines, Runnable onReading)
+        implements BrokerClient {
     @Override
     public <R extends RpcResponse> CompletableFuture<R> call(
             Lane lane, Route route, RpcRequest<R> request, int timeoutMs) {
@@ -30,8 +31,10 @@ record ClockRequests(int self, Lifetime lifetime, Machines machines) implements 
                                         new DescribeClock.Response(
                                                 peer.id(), peer.clock().millis())),
                         reading ->
-                                lifetime.execute(() ->
-                                        response.complete(request.responseType().cast(reading))),
+                                lifetime.execute(() -> {
+                                    response.complete(request.responseType().cast(reading));
+                                    onReading.run();
+                                }),
                         error ->
                                 lifetime.execute(() ->
                                         response.completeExceptionally(

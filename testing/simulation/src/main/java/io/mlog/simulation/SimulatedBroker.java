@@ -297,6 +297,9 @@ final class SimulatedBroker {
         }
         gone.end();
         life = null;
+        if (machines.settings().hasClockSteps() && clock.millis() < clock.trueMillis()) {
+            clock.setError(0); // The next process has no reading of another clock; see ClockSteps.
+        }
         machines.network().sleep(id, 0);
         machines.quorum().left(id);
     }

@@ -167,13 +167,11 @@ final class TierInvariants implements SimulatedStore.Observer {
         }
     }
 
+    /** With clock steps no record is old enough to expire, whatever its timestamp says. */
     private void advanceRetention(SimulatedBroker broker, int index, Partition replica) {
         new RetentionBound(machines.settings().tiers().orElseThrow(), records.get(index))
                 .advance(
-                        replica,
-                        machines.settings().hasClockSteps()
-                                ? broker.clock().trueMillis()
-                                : broker.clock().millis());
+                        replica, machines.settings().hasClockSteps() ? 0 : broker.clock().millis());
     }
 
     private void checkReplica(SimulatedBroker broker, int index, Partition replica) {

@@ -111,6 +111,13 @@ final class TierMutants {
                         TierScenarios.CLOCK_AHEAD,
                         200),
                 new Mutant(
+                        "a slow leader stamps records with its own clock",
+                        CORE + "clock/ClockAgreement.java",
+                        "return laterMs > wallMs + TOLERANCE_MS ? laterMs : datingMs(wallMs, uptimeMs);",
+                        "return datingMs(wallMs, uptimeMs);",
+                        TierScenarios.CLOCK_BEHIND,
+                        Mutant.NEVER),
+                new Mutant(
                         "retention trusts the time of an upload",
                         TIERING + "write/ManifestDraft.java",
                         "TierPlan.ageFromMs(object.maxTimestampMs(), object.uploadedMs(), clock.millis())",

@@ -32,6 +32,7 @@ final class TierScenarios {
     static final String FAST_CLOCK = "collection continues after a fast clock is corrected";
     static final String SLOW_CLOCK = "an upload with a slow clock does not expire early";
     static final String CLOCK_AHEAD = "a leader whose clock is a year ahead expires nothing";
+    static final String CLOCK_BEHIND = "a slow leader that knows one other clock loses no record";
     static final String WRONG_STORE = "a broker with a wrong store neither uploads nor deletes";
 
     /** More objects than a manifest lists without a page. */
@@ -61,6 +62,7 @@ final class TierScenarios {
         all.put(FAST_CLOCK, TierScenarios::fastClock);
         all.put(SLOW_CLOCK, TierScenarios::slowClock);
         all.put(CLOCK_AHEAD, TierScenarios::clockAhead);
+        all.put(CLOCK_BEHIND, TierScenarios::clockBehind);
         all.put(WRONG_STORE, TierScenarios::wrongStore);
         return all;
     }
@@ -210,6 +212,27 @@ final class TierScenarios {
                 .jump(Duration.ofDays(365).toMillis());
         tier.scene.run(2000);
         tier.upload(1);
+        tier.finish();
+    }
+
+    private static void clockBehind() {
+        TierScene tier = new TierScene(TierSettings.PLAIN.withClockSteps());
+        Scene scene = tier.scene;
+        tier.awaitAdoption();
+        tier.moveLeader(2);
+        scene.crashUntilFenced(3, Crash.PROCESS);
+        scene.crash(1, Crash.PROCESS);
+        scene.startUntilServing(1);
+        scene.until("broker 1 is in sync", () -> scene.isr().contains(1));
+        scene.prefer(1);
+        scene.until("broker 1 leads", () -> scene.leads(1) >= 0);
+        scene.until("broker 1 has read a clock", scene.broker(1).running()::hasReadAnotherClock);
+
+        scene.broker(1).clock().setError(-Duration.ofDays(365).toMillis());
+        tier.append();
+        scene.broker(1).clock().setError(0);
+
+        scene.run(2000);
         tier.finish();
     }
 
