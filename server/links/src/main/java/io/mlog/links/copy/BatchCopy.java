@@ -140,7 +140,7 @@ final class BatchCopy {
 
     /** The gap of a failover or a restore never had records. */
     private void checkRemoved(long offsets) throws CopyStopped {
-        if (mayMissTombstones && offsets > 0 && offsets != RemoteLog.GAP_OFFSETS) {
+        if (mayMissTombstones && offsets > 0 && offsets % RemoteLog.GAP_OFFSETS != 0) {
             throw new CopyStopped(
                     StopCause.TOMBSTONES_MISSED,
                     logEnd(),

@@ -175,21 +175,27 @@ final class RestoreJob {
     private RemoteLog[] planLogs(TopicImage topic, Queue<Runnable> work) {
         RemoteLog[] logs = new RemoteLog[topic.partitions().size()];
         boolean backedUp = plan.isBackedUp(topic);
+        // The schema registry needs the record that its closing object adds.
+        boolean late = plan.isUploadedLate(topic) && !plan.isSchemas(topic);
+        long gapOffsets = late ? RestoredLog.LONG_GAP_OFFSETS : RemoteLog.GAP_OFFSETS;
         int leaderEpoch = plan.leaderEpochOf(topic);
         for (int i = 0; i < logs.length; i++) {
             int index = i;
             work.add(() -> {
+                RemoteLog remote = plan.logOf(topic, index);
+                // Before its first upload, a late partition can be at any offset.
+                boolean endUnknown = !backedUp || (late && !remote.hasManifest());
                 logs[index] =
-                        backedUp
-                                ? write(topic, index, leaderEpoch)
-                                : RestoredLog.emptyAfter(plan.logOf(topic, index));
+                        endUnknown
+                                ? RestoredLog.emptyAfter(remote)
+                                : write(topic, index, leaderEpoch, gapOffsets);
                 completed.incrementAndGet();
             });
         }
         return logs;
     }
 
-    private RemoteLog write(TopicImage topic, int index, int leaderEpoch) {
+    private RemoteLog write(TopicImage topic, int index, int leaderEpoch, long gapOffsets) {
         TopicPartition name = new TopicPartition(topic.name(), index);
         RestoredLog log =
                 new RestoredLog(
@@ -200,7 +206,7 @@ final class RestoreJob {
                         plan.logOf(topic, index));
         for (int attempt = 1; ; attempt++) {
             try {
-                return log.write(leaderEpoch, plan.isSchemas(topic), partial);
+                return log.write(leaderEpoch, gapOffsets, plan.isSchemas(topic), partial);
             } catch (IOException failure) {
                 if (attempt == ATTEMPTS) {
                     throw new MlogException(

@@ -254,7 +254,8 @@ final class RestorePlan {
                                         + ", whose uploads were delayed, paused or still catching up"));
     }
 
-    private boolean isUploadedLate(TopicImage topic) {
+    /** Whether the topic's logs may have ended far beyond their uploaded records. */
+    boolean isUploadedLate(TopicImage topic) {
         return switch (Coverage.of(topic, schemasTopic)) {
             case GROUP_STATE -> false;
             case RECORDS ->

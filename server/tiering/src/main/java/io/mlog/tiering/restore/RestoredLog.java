@@ -32,6 +32,12 @@ import java.util.stream.Collectors;
  * blocks.
  */
 final class RestoredLog {
+    /**
+     * The gap after records that were uploaded late, which may be far behind the lost end. A
+     * compacted log needs a local segment for each {@link RemoteLog#GAP_OFFSETS} of it.
+     */
+    static final long LONG_GAP_OFFSETS = 32 * RemoteLog.GAP_OFFSETS;
+
     private static final int INDEX_BYTES = 1 << 20;
     private static final int MOST_SCHEMA_BATCH_BYTES = 64 << 20;
 
@@ -59,16 +65,18 @@ final class RestoredLog {
 
     /** A log without records, which starts above every offset that a consumer may have. */
     static RemoteLog emptyAfter(RemoteLog remote) {
-        long start = (remote.end() / RemoteLog.EMPTY_START + 1) * RemoteLog.EMPTY_START;
+        long least = remote.end() + LONG_GAP_OFFSETS;
+        long start = (least / RemoteLog.EMPTY_START + 1) * RemoteLog.EMPTY_START;
         return RemoteLog.NONE.startingAt(start).skipping(new OffsetGap(0, start));
     }
 
     /**
      * Stores the closing object and the manifest, and returns the pointer to them.
      *
+     * @param gapOffsets a multiple of {@link RemoteLog#GAP_OFFSETS}
      * @param schemas whether the log is the schema registry's
      */
-    RemoteLog write(int leaderEpoch, boolean schemas, PartialTransactions partial)
+    RemoteLog write(int leaderEpoch, long gapOffsets, boolean schemas, PartialTransactions partial)
             throws IOException {
         Manifest before =
                 remote.isEmpty()
@@ -93,7 +101,11 @@ final class RestoredLog {
         for (SavedProducer open : draft.producers().inTransaction(Integer.MAX_VALUE)) {
             addMarker(closing, open, !aborted.contains(open.producerId()), offset++, epoch);
         }
-        closing.addGap(offset, offset + RemoteLog.GAP_OFFSETS, epoch);
+        OffsetGap gap = new OffsetGap(offset, offset + gapOffsets);
+        // Links and the replay of producers recognize the batches of a restore by this size.
+        for (long from = gap.from(); from < gap.to(); from += RemoteLog.GAP_OFFSETS) {
+            closing.addGap(from, from + RemoteLog.GAP_OFFSETS, epoch);
+        }
         if (schemas) {
             ByteBuffer raised = schemaIds().raised(context.clock().millis());
             BatchHeader.assign(raised, raised.position(), closing.end(), epoch);
@@ -103,9 +115,7 @@ final class RestoredLog {
         draft.producers().clear();
         draft.add(closing, context.clock().millis());
         draft.startAt(remote.start());
-        return draft.write()
-                .withGaps(remote.gaps())
-                .skipping(new OffsetGap(offset, offset + RemoteLog.GAP_OFFSETS));
+        return draft.write().withGaps(remote.gaps()).skipping(gap);
     }
 
     /** The transaction had ended in the source by the time of the last upload. */

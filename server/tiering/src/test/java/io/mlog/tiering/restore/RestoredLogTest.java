@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.OffsetGap;
+import io.mlog.records.BatchHeader;
 import io.mlog.services.MemoryBudget;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Manifest;
@@ -35,6 +36,10 @@ class RestoredLogTest {
     }
 
     private RemoteLog restore(RemoteLog remote) throws IOException {
+        return restore(remote, GAP);
+    }
+
+    private RemoteLog restore(RemoteLog remote, long gapOffsets) throws IOException {
         RestoreContext context =
                 new RestoreContext(
                         "file:///store",
@@ -49,7 +54,7 @@ class RestoredLogTest {
                         cluster.timer,
                         new Random(1));
         return new RestoredLog(context, "source", StoredCluster.NAME, StoredCluster.ID, remote)
-                .write(1000, false, new PartialTransactions());
+                .write(1000, gapOffsets, false, new PartialTransactions());
     }
 
     private Manifest manifestOf(RemoteLog log) throws IOException {
@@ -83,6 +88,22 @@ class RestoredLogTest {
                 .containsExactly(new OffsetGap(3, 40), new OffsetGap(50, 50 + GAP));
         assertThat(RestoredLog.emptyAfter(source).gaps())
                 .containsExactly(new OffsetGap(0, RemoteLog.EMPTY_START));
+    }
+
+    @Test
+    void aLongGapIsOneGapInTheMetadataAndOneObjectOfOrdinaryGapBatches() throws IOException {
+        RemoteLog after = restore(upload(3), RestoredLog.LONG_GAP_OFFSETS);
+
+        assertThat(after.end()).isEqualTo(3 + 32 * GAP);
+        assertThat(after.gaps()).containsExactly(new OffsetGap(3, after.end()));
+        assertThat(manifestOf(after).objects().getLast().bytes()).isEqualTo(32 * BatchHeader.SIZE);
+    }
+
+    @Test
+    void anEmptyLogSkipsAtLeastALongGap() {
+        RemoteLog source = RemoteLog.NONE.startingAt(RemoteLog.EMPTY_START - 1);
+
+        assertThat(RestoredLog.emptyAfter(source).start()).isEqualTo(2 * RemoteLog.EMPTY_START);
     }
 
     @Test

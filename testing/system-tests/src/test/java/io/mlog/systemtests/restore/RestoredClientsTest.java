@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** All disks are lost, and clients continue on the restored cluster. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class RestoredClientsTest {
+    /** The gap of a topic whose uploads are delayed or paused. */
+    private static final long LONG_GAP = 32 * Shop.GAP;
+
     @TempDir Path directory;
 
     @Test
@@ -82,6 +86,71 @@ class RestoredClientsTest {
             assertThat(shop.read("payments")).containsExactly("committed=v", "open=v");
             assertThat(shop.read("prices")).contains("milk=4");
         }
+    }
+
+    @Test
+    void topicsThatWereUploadedLateContinueAboveTheirCommittedOffsets() throws Exception {
+        BackupStore store = BackupStore.in(directory);
+        List<String> paused = List.of("orders", "prices");
+        OffsetAndMetadata committed = new OffsetAndMetadata(20 * Shop.GAP);
+        try (TestCluster lost = store.start(TestCluster.in(directory.resolve("lost"), 1));
+                Shop shop = new Shop(lost.addresses())) {
+            shop.kafka
+                    .createTopics(
+                            List.of(
+                                    tiered("orders", "cleanup.policy", "delete"),
+                                    tiered("prices", "cleanup.policy", "compact"),
+                                    tiered("visits", "remote.copy.lag.ms", "3600000")))
+                    .all()
+                    .get();
+            shop.set(
+                    new ConfigResource(ConfigResource.Type.GROUP, "workers"),
+                    "share.auto.offset.reset",
+                    "earliest");
+            shop.send("orders", "uploaded", "v");
+            shop.send("prices", "milk", "2");
+            for (String topic : paused) {
+                shop.kafka
+                        .alterConsumerGroupOffsets(
+                                "billing", Map.of(new TopicPartition(topic, 0), committed))
+                        .all()
+                        .get();
+            }
+            shop.backUp();
+            for (String topic : paused) {
+                shop.set(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                        "remote.log.copy.disable",
+                        "true");
+            }
+            shop.backUp();
+        }
+
+        try (TestCluster cluster = store.start(TestCluster.in(directory.resolve("new"), 1));
+                Shop shop = new Shop(cluster.addresses());
+                var consumer = shop.consumer(Map.of("group.id", "billing"))) {
+            restore(cluster.node(1).address(), store.url(), "--yes").ok();
+
+            assertThat(shop.send("orders", "new", "v")).isEqualTo(1 + LONG_GAP);
+            assertThat(shop.send("prices", "milk", "4")).isEqualTo(1 + LONG_GAP);
+            assertThat(shop.send("visits", "new", "v")).isEqualTo(1_000_000_000_000L);
+            consumer.assign(paused.stream().map(topic -> new TopicPartition(topic, 0)).toList());
+            assertThat(Shop.poll(consumer, 2)).containsExactlyInAnyOrder("new=v", "milk=4");
+            assertThat(shop.read("orders")).containsExactly("uploaded=v", "new=v");
+            assertThat(shop.read("visits")).containsExactly("new=v");
+            assertThat(work(cluster.addresses(), 2)).containsExactly("uploaded=v", "new=v");
+            shop.set(
+                    new ConfigResource(ConfigResource.Type.TOPIC, "prices"),
+                    "remote.log.copy.disable",
+                    "false");
+            verifyCompaction(shop);
+            store.awaitBackup(cluster.addresses(), Set.of("orders", "visits"));
+        }
+    }
+
+    private static NewTopic tiered(String name, String config, String value) {
+        return new NewTopic(name, 1, (short) 1)
+                .configs(Map.of("remote.storage.enable", "true", config, value));
     }
 
     /** Receives and acknowledges so many orders in a share group. */
@@ -178,6 +247,7 @@ class RestoredClientsTest {
                 ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
                 shop.set(orders, "remote.copy.lag.ms", "3600000");
                 shop.set(orders, "remote.copy.lag.bytes", "67108864");
+                shop.backUp();
                 shop.send("orders", "lost", "v");
                 consumer.assign(List.of(new TopicPartition("orders", 0)));
                 consumer.seekToBeginning(consumer.assignment());
@@ -188,7 +258,7 @@ class RestoredClientsTest {
 
                 restore(broker.address(), SeaweedFs.url("restore"), "--yes").ok();
 
-                assertThat(shop.send("orders", "new", "v")).isEqualTo(1 + Shop.GAP);
+                assertThat(shop.send("orders", "new", "v")).isEqualTo(1 + LONG_GAP);
                 assertThat(Shop.poll(consumer, 1)).containsExactly("new=v");
                 assertThat(shop.read("orders")).containsExactly("uploaded=v", "new=v");
             }

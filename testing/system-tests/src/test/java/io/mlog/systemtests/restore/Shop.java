@@ -105,9 +105,14 @@ final class Shop implements AutoCloseable {
                 .get();
         assertThat(register("orders-value", "string")).contains("\"id\":1");
         consumers.run();
-        long run = mlog.backUp(0).run();
-        Await.until(BackupStore.LIMIT, "the groups are backed up", () -> mlog.backUp(run).done());
+        backUp();
         cutTransactions();
+    }
+
+    /** Brings the backup up to date, including the groups and the configs. */
+    void backUp() {
+        long run = mlog.backUp(0).run();
+        Await.until(BackupStore.LIMIT, "the backup is up to date", () -> mlog.backUp(run).done());
     }
 
     private void createAccess() {

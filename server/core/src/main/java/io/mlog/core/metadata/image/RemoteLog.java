@@ -32,7 +32,7 @@ public record RemoteLog(
         Version version,
         Oldest oldest,
         List<OffsetGap> gaps) {
-    /** The number of offsets that a restore skips after the uploaded records. */
+    /** A restore skips this number of offsets, or a multiple, after the uploaded records. */
     public static final long GAP_OFFSETS = ProducerStates.DISTANT_OFFSETS;
 
     /** The end of an untiered log is unknown, so a restore continues it at a multiple of this. */
