@@ -156,6 +156,13 @@ final class JournalReplay {
                                 "the journal is corrupt, so acknowledged records may be missing on this broker: {}. The replicas of this broker leave the ISR until they have caught up",
                                 damage);
                     }
+
+                    @Override
+                    public void torn(Damage damage) {
+                        LOG.warn(
+                                "ignoring the invalid last write of the journal: {}. This is expected if a crash interrupted the write, because its records were not yet acknowledged as durable. If the disk corrupted the write later, acknowledged records may be missing on this broker",
+                                damage);
+                    }
                 };
         try {
             JournalReader reader = new JournalReader(files, listener);

@@ -3,6 +3,7 @@ package io.mlog.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.fixtures.LogLines;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.inspect.DumpLine;
@@ -52,6 +53,21 @@ class JournalFaultsTest {
                             "a complete round");
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 2));
             assertThat(disk.directory.hadCorruptJournal()).isFalse();
+        }
+    }
+
+    @Test
+    void aTornLastRoundIsLoggedWithItsFileAndPosition() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments();
+                LogLines log = LogLines.of(JournalReplay.class)) {
+            journaled.produce(3);
+            losePower(journaled.disk);
+            Path file = journaled.files().getFirst();
+            journaled.disk.store.flipBit(file, 2 * BLOCK + 100, 0);
+
+            journaled.disk.reopen();
+
+            assertThat(log.has("invalid last write", file.toString(), "" + 2 * BLOCK)).isTrue();
         }
     }
 
