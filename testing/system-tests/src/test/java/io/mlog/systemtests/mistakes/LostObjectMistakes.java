@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.Checkout;
-import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.ClockLibrary;
 import io.mlog.systemtests.harness.KafkaClients;
-import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
 import io.mlog.systemtests.harness.TestBroker;
@@ -19,7 +17,6 @@ import io.mlog.systemtests.tiering.TieredCluster;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,12 +72,7 @@ abstract class LostObjectMistakes {
     @Test
     void anUploadWithASlowClockDoesNotExpireThePartition(@TempDir Path directory) throws Exception {
         Tools.requireOrSkip("gcc");
-        String library = directory.resolve("slow-clock.so").toString();
-        Path source = Checkout.root().resolve("testing/system-tests/src/test/c/slow-clock.c");
-        Commands.run(
-                        Duration.ofMinutes(1),
-                        Launch.of("gcc", "-shared", "-fPIC", "-o", library, source.toString()))
-                .ok();
+        String library = ClockLibrary.compileInto(directory);
         Path slow = directory.resolve("slow");
         try (BrokerProcess broker =
                         BrokerProcess.in(directory.resolve("data"))
