@@ -294,6 +294,7 @@ final class BrokerStart {
                 scans,
                 given.memory(),
                 broker.timer(),
+                broker.clock(),
                 member.registration().founded());
     }
 

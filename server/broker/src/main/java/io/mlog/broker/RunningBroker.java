@@ -21,6 +21,7 @@ import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -39,6 +40,7 @@ record RunningBroker(
         Executor workers,
         MemoryBudget memory,
         Timer timer,
+        InstantSource recordClock,
         boolean founded)
         implements AutoCloseable {
     JsonRpc json(RequestMetrics requests, DiagnosticsService diagnostics) {
@@ -53,6 +55,7 @@ record RunningBroker(
                         (int) Math.min(Integer.MAX_VALUE, network.fetchMaxWaitMs()),
                         defaults.maxBatchBytes()),
                 Clock.systemUTC(),
+                recordClock,
                 requests,
                 workers,
                 memory);

@@ -34,7 +34,8 @@ public final class JsonRpc implements JsonService, MetricSource {
     /**
      * Uses these services.
      *
-     * @param clock gives the timestamps of records
+     * @param clock this broker's own, which other brokers compare with theirs
+     * @param recordClock gives the timestamps of records
      * @param requests records latencies and failures
      * @param workers opens compressed batches; bounded, rejecting when full
      */
@@ -45,11 +46,12 @@ public final class JsonRpc implements JsonService, MetricSource {
             DiagnosticsService diagnostics,
             RpcLimits limits,
             InstantSource clock,
+            InstantSource recordClock,
             RequestMetrics requests,
             Executor workers,
             MemoryBudget memory) {
         this.stats = new RpcStats(requests);
-        new ProduceHandler(services, limits, clock).addTo(handlers);
+        new ProduceHandler(services, limits, recordClock).addTo(handlers);
         this.fetches = new FetchHandler(services, limits, workers, memory);
         fetches.addTo(handlers);
         new OffsetHandler(services).addTo(handlers);

@@ -20,6 +20,7 @@ class EveryRequestTest {
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),
+                        InstantSource.system(),
                         new RequestMetrics(),
                         Runnable::run,
                         MemoryBudget.ofWholeHeap());

@@ -70,6 +70,7 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)),
+                        InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)),
                         requests,
                         workers,
                         MemoryBudget.ofWholeHeap());

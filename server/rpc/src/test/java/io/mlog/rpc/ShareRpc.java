@@ -73,6 +73,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),
+                        InstantSource.system(),
                         new RequestMetrics(),
                         this::work,
                         memory)

@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ClockLibrary;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,11 +60,30 @@ final class ClockSkewTest {
                 assertThat(topic.start()).isOne();
                 assertThat(new Why(cluster.addresses()).await("CLOCK_SKEW").sentence())
                         .contains("node-" + leader + " is 8 days ahead");
+                assertThat(timestampOfJsonProduce(cluster.node(leader)))
+                        .as("the time of the majority")
+                        .isBefore(Instant.now().minus(Duration.ofDays(7)));
 
                 Files.delete(directory.resolve("slow-" + (leader % 3 + 1)));
-                Await.until(LIMIT, "the majority's time to apply", () -> topic.start() == 2);
+                Await.until(LIMIT, "the majority's time to apply", () -> topic.start() == 3);
             }
         }
+    }
+
+    /** The record is too small to begin a segment. */
+    private static Instant timestampOfJsonProduce(TestBroker broker) throws Exception {
+        JsonRpc.call(
+                broker.rpcPort(),
+                "{\"id\":1,\"type\":\"Produce\",\"topic\":\"orders\",\"text\":\"now\",\"acks\":2}");
+        List<Long> timestamps = new ArrayList<>();
+        try (var consumer = KafkaClients.consumer(broker.address(), Map.of())) {
+            KafkaClients.readToEnd(
+                    consumer,
+                    List.of(new TopicPartition("orders", 0)),
+                    record -> timestamps.add(record.timestamp()));
+        }
+        assertThat(timestamps).hasSize(2);
+        return Instant.ofEpochMilli(timestamps.getLast());
     }
 
     private static void writeSegment(ClusterProcesses cluster, Duration age) throws Exception {
