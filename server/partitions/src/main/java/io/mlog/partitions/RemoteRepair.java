@@ -37,6 +37,7 @@ public final class RemoteRepair {
 
     private final ReplicaState replica;
     private volatile @Nullable Attempt last;
+    private long replacements;
 
     RemoteRepair(ReplicaState replica) {
         this.replica = replica;
@@ -61,9 +62,13 @@ public final class RemoteRepair {
                         .isEmpty();
     }
 
-    /** The outcome of the last attempt to replace the present damage. */
+    /** Why the last attempt has not replaced the present damage. */
     public Optional<RepairResult> result() {
-        return lastAttempt().map(Attempt::result);
+        return lastAttempt().map(Attempt::result).filter(RemoteRepair::hasFailed);
+    }
+
+    private static boolean hasFailed(RepairResult result) {
+        return !result.missing().isEmpty() || !result.obstacle().isEmpty();
     }
 
     private Optional<Attempt> lastAttempt() {
@@ -80,6 +85,7 @@ public final class RemoteRepair {
         if (damage == null) {
             return result;
         }
+        long replacedBefore = replacements;
         try {
             result = replace(damage, peers, loss, accepted);
         } catch (IOException | MlogException | CompletionException failure) {
@@ -90,7 +96,8 @@ public final class RemoteRepair {
                             List.of(),
                             String.valueOf(MlogException.causeOf(failure).getMessage()));
         }
-        if (result.missing().isEmpty() && result.obstacle().isEmpty()) {
+        // Only the audit can clear an intact object, because that may be a gap which hides records.
+        if (!hasFailed(result) && replacements > replacedBefore) {
             replica.tiered().missing(null);
         } else {
             last = new Attempt(damage.key(), replica.context().timer().nowMs(), result);
@@ -136,6 +143,7 @@ public final class RemoteRepair {
         log.tier().commit(new RemoteChange.Uploaded(log.id(), replacement)).join();
         boolean applied = log.remote().version().equals(replacement.version());
         if (applied) {
+            replacements++;
             LOG.warn(
                     "replaced the corrupt or missing remote object of {} that ends before offset {}",
                     replica.name(),
