@@ -47,7 +47,7 @@ final class ReplicaRepairTest extends ThreeReplicas {
         assertThat(leader.proposals).isEmpty();
         assertThat(leader.consume(0, false).error()).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
         assertThat(leader.partition.status().problem())
-                .contains("offsets 0.", "mlog topic accept-loss orders --partition 0");
+                .contains("offset 0.", "mlog topic accept-loss orders --partition 0");
         commit("c");
         assertThat(leader.hw()).isEqualTo(3);
     }
