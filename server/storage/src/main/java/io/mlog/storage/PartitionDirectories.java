@@ -202,7 +202,6 @@ public final class PartitionDirectories {
     }
 
     private void writeName(Path directory, PartitionName name) throws IOException {
-
         CheckedFile.replaceBeforeDirectorySync(
                 store, directory.resolve(METADATA), FileKind.PARTITION_METADATA, name.encode());
     }
