@@ -17,6 +17,7 @@ import io.mlog.services.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -233,9 +234,11 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         return agreement.status(wall.millis(), timer.nowMs());
     }
 
+    /** Sorted, so that a simulation sends its requests in the same order in every process. */
     private List<BrokerImage> peers() {
         return metadata.get().brokers().values().stream()
                 .filter(each -> each.id() != brokerId)
+                .sorted(Comparator.comparingInt(BrokerImage::id))
                 .toList();
     }
 
