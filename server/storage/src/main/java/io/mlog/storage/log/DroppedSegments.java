@@ -24,9 +24,11 @@ final class DroppedSegments {
     private record Dropped(Segment segment, @Nullable Path renamed) {}
 
     private final LogContext context;
+    private final Runnable beforeUnlink;
     private final Deque<Dropped> waiting = new ArrayDeque<>(0);
 
-    DroppedSegments(LogContext context) {
+    DroppedSegments(LogContext context, Runnable beforeUnlink) {
+        this.beforeUnlink = beforeUnlink;
         this.context = context;
     }
 
@@ -66,6 +68,7 @@ final class DroppedSegments {
         for (Dropped next : closed) {
             Path renamed = next.renamed();
             if (renamed != null) {
+                beforeUnlink.run();
                 unlink(renamed);
             }
         }

@@ -135,6 +135,7 @@ final class LogFlush {
             boolean syncsNames = namesDirty.getAndSet(false);
             if (syncsNames) {
                 changeSnapshots(snapshots::deleteReplaced);
+                log.markFirstSegment();
             }
             FlushPlan plan = FlushPlan.of(log, syncsNames, flushed.segmentBase());
             if (plan.hasFiles() || plan.epochs() != savedEpochs) {
@@ -178,6 +179,7 @@ final class LogFlush {
                 scrubFile(LeaderEpochs.FILE, FileKind.LEADER_EPOCHS, savedEpochs.encode());
             }
             snapshots.scrub();
+            log.markFirstSegment();
         } catch (NoDescriptorException | NoSpaceException later) {
             LOGGER.debug("the small files of {} are checked later", log.topicPartition(), later);
         } catch (IOException e) {

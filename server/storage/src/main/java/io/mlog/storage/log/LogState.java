@@ -3,6 +3,7 @@ package io.mlog.storage.log;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.DiskShare;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.recovery.FirstSegmentMark;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
@@ -20,14 +21,21 @@ final class LogState {
     private final LogSegments segments;
     private final DroppedSegments dropped;
     private final SegmentSearch search;
+    private final FirstSegmentMark mark;
     private volatile LeaderEpochs epochs;
     private volatile long startOffset;
 
-    LogState(LogContext context, List<Segment> segments, LeaderEpochs epochs, long startOffset) {
+    LogState(
+            LogContext context,
+            List<Segment> segments,
+            LeaderEpochs epochs,
+            long startOffset,
+            FirstSegmentMark mark) {
         this.context = context;
         this.health = new LogHealth(context.topicPartition(), context.unsound());
         this.segments = new LogSegments(segments);
-        this.dropped = new DroppedSegments(context);
+        this.mark = mark;
+        this.dropped = new DroppedSegments(context, () -> mark.move(this::firstBase));
         this.search = new SegmentSearch(context.buffers());
         this.epochs = epochs;
         this.startOffset = startOffset;
@@ -81,6 +89,18 @@ final class LogState {
 
     SegmentSearch search() {
         return search;
+    }
+
+    /** A log with one segment needs no mark, because the recovery point has its end. Blocks. */
+    void markFirstSegment() {
+        if (segments.list().length > 1) {
+            mark.create(this::firstBase);
+        }
+        mark.move(this::firstBase);
+    }
+
+    private long firstBase() {
+        return segments.list()[0].baseOffset();
     }
 
     LeaderEpochs epochs() {

@@ -79,7 +79,8 @@ public final class PartitionLog {
                         context,
                         recovered.segments(),
                         recovered.epochs(),
-                        recovered.logStartOffset());
+                        recovered.logStartOffset(),
+                        recovered.mark());
         this.durableLogStartOffset = recovered.logStartOffset();
         this.producers = producers;
         this.snapshots = snapshots;

@@ -90,6 +90,7 @@ public final class LogRecovery {
             LeaderEpochs epochs,
             LeaderEpochs savedEpochs,
             long logStartOffset,
+            FirstSegmentMark mark,
             RecoveryReport report) {
         /** Whether the log starts and ends exactly at this recovery point, and needed no repair. */
         public boolean isUnchangedSince(RecoveryPoint point) {
@@ -132,7 +133,7 @@ public final class LogRecovery {
             start =
                     Math.min(
                             found.get(0).baseOffset(),
-                            listing.firstLost(start).orElse(Long.MAX_VALUE));
+                            listing.firstKept(start).orElse(Long.MAX_VALUE));
         }
         open(found);
         if (notes.endOffset() < start) {
@@ -154,6 +155,7 @@ public final class LogRecovery {
                 epochs,
                 savedEpochs,
                 start,
+                listing.mark(),
                 notes.report());
     }
 

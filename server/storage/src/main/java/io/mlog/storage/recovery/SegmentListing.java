@@ -19,6 +19,7 @@ import java.util.Set;
 final class SegmentListing {
     private final LogContext context;
     private List<Path> files = List.of();
+    private long marked = FirstSegmentMark.NONE;
 
     SegmentListing(LogContext context) {
         this.context = context;
@@ -40,10 +41,14 @@ final class SegmentListing {
     }
 
     /**
-     * The first segment from {@code offset} on of which only the time index was found. The broker
-     * renames a segment before it deletes the indexes, so something else has removed that one.
+     * The first segment from {@code offset} on that the broker has not deleted: the one in the
+     * {@link FirstSegmentMark}, or one of which only the time index was found. The broker renames a
+     * segment before it deletes the indexes.
      */
-    OptionalLong firstLost(long offset) {
+    OptionalLong firstKept(long offset) {
+        if (marked != FirstSegmentMark.NONE) {
+            return OptionalLong.of(Math.max(offset, marked));
+        }
         Set<String> present = new HashSet<>();
         for (Path file : files) {
             String name = String.valueOf(file.getFileName());
@@ -73,12 +78,47 @@ final class SegmentListing {
                 found.add(context.files(base.getAsLong()));
             }
         }
+        if (has(CheckedFile.TEMPORARY)) {
+            readMark(found);
+        }
         for (Path file : files) {
-            if (isLeftOver(file, stems)) {
+            OptionalLong mark = FirstSegmentMark.offsetOf(file);
+            if (mark.isPresent() ? mark.getAsLong() != marked : isLeftOver(file, stems)) {
                 context.store().delete(file);
             }
         }
         return found;
+    }
+
+    FirstSegmentMark mark() {
+        return new FirstSegmentMark(context, marked);
+    }
+
+    /** A dropped segment between the mark and the first segment shows that the mark is outdated. */
+    private void readMark(List<SegmentFiles> found) throws IOException {
+        Path newest = null;
+        for (Path file : files) {
+            if (FirstSegmentMark.offsetOf(file).isPresent()) {
+                newest = file;
+            }
+        }
+        if (newest == null) {
+            return;
+        }
+        marked = FirstSegmentMark.offsetOf(newest).orElseThrow();
+        long firstBase = found.isEmpty() ? Long.MAX_VALUE : found.getFirst().baseOffset();
+        if (files.stream().anyMatch(file -> isDroppedBetween(file, marked, firstBase))) {
+            marked = FirstSegmentMark.NONE;
+            context.store().delete(newest);
+            context.store().syncDirectory(context.directory());
+        }
+    }
+
+    private static boolean isDroppedBetween(Path file, long from, long to) {
+        String name = String.valueOf(file.getFileName());
+        return name.endsWith(SegmentFiles.DROPPED)
+                && name.compareTo(SegmentFiles.digits(from)) >= 0
+                && name.compareTo(SegmentFiles.digits(to)) < 0;
     }
 
     private static boolean isLeftOver(Path file, Set<String> stems) {

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logs have 25 records in three segments, and a new leader epoch at every eighth offset. */
 final class RepairTest {
@@ -132,6 +133,53 @@ final class RepairTest {
 
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, RECORDS));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFirstSegmentThatIsDeletedWithItsIndexesAfterACrashIsRepaired(boolean afterRetention)
+            throws IOException {
+        try (Disk disk = filled();
+                Disk peer = filled()) {
+            disk.checkpoint();
+            if (afterRetention) {
+                expireFirstSegments(disk);
+                disk.log.reapDeleted();
+            }
+            long start = disk.log.logStartOffset();
+            disk.store.delete(new SegmentFiles(Disk.LOG_DIR, start).renameAway(disk.store));
+            disk.crash(Crash.PROCESS);
+
+            assertThat(disk.log.logStartOffset()).isEqualTo(start);
+            repair(disk, REPORT, source(IN_SYNC, peer));
+
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(start, RECORDS));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void segmentsThatRetentionDeletedAreNotMissingAfterTwoCrashes(boolean unlinked)
+            throws IOException {
+        try (Disk disk = filled()) {
+            disk.checkpoint();
+            expireFirstSegments(disk);
+            if (unlinked) {
+                disk.log.reapDeleted();
+            }
+            long start = disk.log.logStartOffset();
+
+            disk.crash(Crash.PROCESS);
+            disk.crash(Crash.PROCESS);
+
+            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.logStartOffset()).isEqualTo(start);
+        }
+    }
+
+    private static void expireFirstSegments(Disk disk) {
+        assertThat(disk.log.deleteExpired(new RetentionLimits(-1, 1, RECORDS / 2), 0, 0))
+                .isPositive();
     }
 
     @Test
