@@ -28,9 +28,16 @@ public final class ScrubReplicas {
      * @param state none, running or done
      * @param repaired the number of replicas that were repaired since it began
      * @param problems the replicas that are still corrupt or could not be checked, at most 100
+     * @param remoteBytes what the partitions that this broker leads have in the remote store, which
+     *     the check does not read
      */
     public record Response(
-            String state, long checkedBytes, long totalBytes, int repaired, List<String> problems)
+            String state,
+            long checkedBytes,
+            long totalBytes,
+            int repaired,
+            List<String> problems,
+            long remoteBytes)
             implements RpcResponse {
         public Response {
             problems = List.copyOf(problems);

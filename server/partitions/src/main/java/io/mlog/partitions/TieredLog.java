@@ -88,6 +88,12 @@ public final class TieredLog {
         return tier().log(replica.topicId(), replica.name().partition());
     }
 
+    /** The size of the remote log if this replica leads, so that a sum counts each log once. */
+    public long ledBytes() {
+        RemoteLog remote = remote();
+        return replica.leads() && !remote.isEmpty() ? remote.bytes() : 0;
+    }
+
     public TierPolicy policy() {
         TierPolicy policy = tier().policy(replica.name().topic(), replica.settings().topic());
         return replica.link().isCopy() ? policy.retaining() : policy;

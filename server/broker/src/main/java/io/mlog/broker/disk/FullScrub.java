@@ -66,7 +66,8 @@ final class FullScrub {
                 checkedBytes,
                 Math.max(checkedBytes, totalBytes),
                 repaired,
-                problems.subList(0, Math.min(problems.size(), MAX_PROBLEMS)));
+                problems.subList(0, Math.min(problems.size(), MAX_PROBLEMS)),
+                hosted.all().stream().mapToLong(each -> each.tiered().ledBytes()).sum());
     }
 
     private void run(List<Partition> replicas) {

@@ -293,7 +293,8 @@ final class RepairTableTest {
             flipValue(node, "uploaded", 2);
         }
 
-        mlog("cluster", "scrub").ok();
+        assertThat(mlog("cluster", "scrub").ok().out())
+                .containsPattern("did not check [1-9].* in the remote store");
 
         assertThat(read("uploaded")).isEqualTo(VALUES);
     }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "scrub",
         description = {
             "Check all replicas for corruption now, and repair them.",
-            "Every broker reads all its segments at full speed. The exit code is 1 if a replica stays corrupt or was not checked."
+            "Every broker reads all its local segments at full speed, but not the remote store. The exit code is 1 if a replica stays corrupt or was not checked."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -94,12 +94,17 @@ final class ScrubCommand implements Callable<Integer> {
     }
 
     private void notChecked(DescribeCluster.Node node, String reason) {
-        print(node, "not checked", new ScrubReplicas.Response("none", 0, 0, 0, List.of(reason)));
+        print(node, "not checked", new ScrubReplicas.Response("none", 0, 0, 0, List.of(reason), 0));
     }
 
     private void print(DescribeCluster.Node node, String summary, ScrubReplicas.Response scrub) {
         intact &= scrub.problems().isEmpty();
         StringBuilder text = new StringBuilder(Printable.of(node.id()) + ": " + summary);
+        if (scrub.remoteBytes() > 0) {
+            text.append(
+                    "; did not check %s in the remote store"
+                            .formatted(ByteSize.of(scrub.remoteBytes())));
+        }
         scrub.problems().forEach(each -> text.append("\n  ").append(Printable.line(each)));
         output.tell(
                 text.toString(),
@@ -111,6 +116,8 @@ final class ScrubCommand implements Callable<Integer> {
                 scrub.checkedBytes(),
                 "repaired",
                 scrub.repaired(),
+                "uncheckedRemoteBytes",
+                scrub.remoteBytes(),
                 "problems",
                 scrub.problems());
     }

@@ -119,7 +119,7 @@ final class AcceptLossCommand implements Callable<Integer> {
                         .formatted(
                                 Printable.of(node.id()),
                                 lost.isEmpty()
-                                        ? "nothing to give up"
+                                        ? "knows of no lost records in this partition"
                                         : (ranges.contains(" ")
                                                         ? "gave up offsets "
                                                         : "gave up offset ")
