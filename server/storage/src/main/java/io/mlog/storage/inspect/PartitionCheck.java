@@ -9,6 +9,7 @@ import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.ProducerSnapshots;
+import io.mlog.storage.recovery.FirstSegmentMark;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.recovery.UnfinishedSwaps;
@@ -61,7 +62,8 @@ final class PartitionCheck {
         report.partition();
         List<SegmentFiles> segments = segments();
         List<Path> snapshots = new ArrayList<>();
-        for (Path file : store.list(directory)) {
+        List<Path> files = store.list(directory);
+        for (Path file : files) {
             if (snapshotOffset(file).isPresent()) {
                 snapshots.add(file);
             }
@@ -71,6 +73,7 @@ final class PartitionCheck {
         epochs = epochs();
         transactions.startAt(point == null ? 0 : point.logStartOffset());
         snapshots.removeIf(file -> !readSnapshot(file));
+        checkStart(segments, files);
         checkSegments(segments);
         checkPoint(segments);
         if (name != null) {
@@ -146,7 +149,6 @@ final class PartitionCheck {
     }
 
     private void checkSegments(List<SegmentFiles> segments) {
-        checkStart(segments);
         for (int i = 0; i < segments.size(); i++) {
             SegmentFiles files = segments.get(i);
             boolean closed = i < segments.size() - 1;
@@ -164,24 +166,25 @@ final class PartitionCheck {
         }
     }
 
-    /**
-     * Retention may have dropped segments since the last checkpoint, unless that was written at a
-     * clean stop.
-     */
-    private void checkStart(List<SegmentFiles> segments) {
-        if (!known.stoppedCleanly() || point == null || segments.isEmpty()) {
+    /** After a crash, retention may have dropped segments since the last checkpoint. */
+    private void checkStart(List<SegmentFiles> segments, List<Path> files) {
+        if (point == null || segments.isEmpty()) {
             return;
         }
+        long start =
+                known.stoppedCleanly()
+                        ? point.logStartOffset()
+                        : Math.max(
+                                point.logStartOffset(),
+                                FirstSegmentMark.offsetIn(files, segments).orElse(Long.MAX_VALUE));
         SegmentFiles first = segments.getFirst();
-        if (first.baseOffset() > point.logStartOffset()) {
+        if (first.baseOffset() > start) {
             report.finding(
                     new Damage(
                             first.log().toString(),
                             0,
-                            point.logStartOffset(),
-                            "a segment that begins at offset "
-                                    + point.logStartOffset()
-                                    + " or below",
+                            start,
+                            "a segment that begins at offset " + start + " or below",
                             "a segment that begins at offset " + first.baseOffset()));
         }
     }

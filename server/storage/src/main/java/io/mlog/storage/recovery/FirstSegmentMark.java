@@ -6,6 +6,7 @@ import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -34,8 +35,34 @@ public final class FirstSegmentMark {
     }
 
     /** The offset in the name of a mark; empty for any other file. */
-    public static OptionalLong offsetOf(Path file) {
+    static OptionalLong offsetOf(Path file) {
         return SegmentFiles.number(file, PREFIX, CheckedFile.TEMPORARY);
+    }
+
+    /**
+     * The offset of a directory's mark. Empty if there is none, or if it is outdated because the
+     * broker has dropped a segment between the mark and the first of {@code segments}.
+     */
+    public static OptionalLong offsetIn(List<Path> files, List<SegmentFiles> segments) {
+        long marked = NONE;
+        for (Path file : files) {
+            marked = Math.max(marked, offsetOf(file).orElse(NONE));
+        }
+        if (marked == NONE) {
+            return OptionalLong.empty();
+        }
+        String from = SegmentFiles.digits(marked);
+        String to =
+                SegmentFiles.digits(
+                        segments.isEmpty() ? Long.MAX_VALUE : segments.getFirst().baseOffset());
+        boolean outdated =
+                files.stream()
+                        .map(file -> String.valueOf(file.getFileName()))
+                        .anyMatch(name ->
+                                name.endsWith(SegmentFiles.DROPPED)
+                                        && name.compareTo(from) >= 0
+                                        && name.compareTo(to) < 0);
+        return outdated ? OptionalLong.empty() : OptionalLong.of(marked);
     }
 
     /** Creates the file if there is none. The caller syncs the directory, or can do without it. */

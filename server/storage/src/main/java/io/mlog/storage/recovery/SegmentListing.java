@@ -78,12 +78,16 @@ final class SegmentListing {
                 found.add(context.files(base.getAsLong()));
             }
         }
-        if (has(CheckedFile.TEMPORARY)) {
-            readMark(found);
+        marked = FirstSegmentMark.offsetIn(files, found).orElse(FirstSegmentMark.NONE);
+        for (Path file : files) {
+            // An outdated mark must not outlive the dropped segment that shows it to be outdated.
+            if (FirstSegmentMark.offsetOf(file).orElse(marked) != marked) {
+                context.store().delete(file);
+                context.store().syncDirectory(context.directory());
+            }
         }
         for (Path file : files) {
-            OptionalLong mark = FirstSegmentMark.offsetOf(file);
-            if (mark.isPresent() ? mark.getAsLong() != marked : isLeftOver(file, stems)) {
+            if (isLeftOver(file, stems) && FirstSegmentMark.offsetOf(file).isEmpty()) {
                 context.store().delete(file);
             }
         }
@@ -92,33 +96,6 @@ final class SegmentListing {
 
     FirstSegmentMark mark() {
         return new FirstSegmentMark(context, marked);
-    }
-
-    /** A dropped segment between the mark and the first segment shows that the mark is outdated. */
-    private void readMark(List<SegmentFiles> found) throws IOException {
-        Path newest = null;
-        for (Path file : files) {
-            if (FirstSegmentMark.offsetOf(file).isPresent()) {
-                newest = file;
-            }
-        }
-        if (newest == null) {
-            return;
-        }
-        marked = FirstSegmentMark.offsetOf(newest).orElseThrow();
-        long firstBase = found.isEmpty() ? Long.MAX_VALUE : found.getFirst().baseOffset();
-        if (files.stream().anyMatch(file -> isDroppedBetween(file, marked, firstBase))) {
-            marked = FirstSegmentMark.NONE;
-            context.store().delete(newest);
-            context.store().syncDirectory(context.directory());
-        }
-    }
-
-    private static boolean isDroppedBetween(Path file, long from, long to) {
-        String name = String.valueOf(file.getFileName());
-        return name.endsWith(SegmentFiles.DROPPED)
-                && name.compareTo(SegmentFiles.digits(from)) >= 0
-                && name.compareTo(SegmentFiles.digits(to)) < 0;
     }
 
     private static boolean isLeftOver(Path file, Set<String> stems) {

@@ -27,6 +27,7 @@ import io.mlog.records.GapBatch;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.storage.Batches;
 import io.mlog.storage.Disk;
+import io.mlog.storage.Heard;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
@@ -148,7 +149,11 @@ final class RepairTest {
             }
             long start = disk.log.logStartOffset();
             disk.store.delete(new SegmentFiles(Disk.LOG_DIR, start).renameAway(disk.store));
-            disk.crash(Crash.PROCESS);
+            disk.stop(Crash.PROCESS);
+            disk.directory.close();
+            assertThat(Heard.checking(disk).findings.toString())
+                    .contains("begins at offset " + start + " or below");
+            disk.reopen();
 
             assertThat(disk.log.logStartOffset()).isEqualTo(start);
             repair(disk, REPORT, source(IN_SYNC, peer));
@@ -169,7 +174,10 @@ final class RepairTest {
             }
             long start = disk.log.logStartOffset();
 
-            disk.crash(Crash.PROCESS);
+            disk.stop(Crash.PROCESS);
+            disk.directory.close();
+            assertThat(Heard.checking(disk).findings).isEmpty();
+            disk.reopen();
             disk.crash(Crash.PROCESS);
 
             assertThat(disk.log.damages()).isEmpty();
