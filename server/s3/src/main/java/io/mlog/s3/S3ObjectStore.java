@@ -187,6 +187,40 @@ final class S3ObjectStore implements ObjectStore {
         return position + length - 1;
     }
 
+    /** Reads one byte, because the error of a HEAD request does not say what is missing. */
+    @Override
+    public long size(String key) throws IOException {
+        GetObjectRequest request =
+                GetObjectRequest.builder()
+                        .bucket(bucket.name())
+                        .key(bucket.prefix() + key)
+                        .range("bytes=0-0")
+                        .overrideConfiguration(timeout(0))
+                        .build();
+        ResponseInputStream<GetObjectResponse> in;
+        try {
+            in = new SdkCall(patience).run(() -> client.getObject(request));
+        } catch (SdkCall.FailedException failed) {
+            if (Failures.hasStatus(failed.reason(), RANGE_NOT_SATISFIABLE)) {
+                return 0;
+            }
+            throw failures.of("read", key, failed.reason());
+        }
+        GetObjectResponse response = in.response();
+        try (ReadableByteChannel first = body(key, 0, 1, in)) {
+            // A response that is read to its end leaves the connection usable.
+            int bytes = Channels.newInputStream(first).readNBytes(2).length;
+            if (response.contentRange() == null) {
+                return bytes;
+            }
+        }
+        Matcher range = CONTENT_RANGE.matcher(response.contentRange());
+        if (!range.matches() || range.group(3).equals("*")) {
+            throw failures.of("read", key, "the response lacks the size of the object");
+        }
+        return Long.parseLong(range.group(3));
+    }
+
     @Override
     public void delete(String key) throws IOException {
         DeleteObjectRequest request =

@@ -518,6 +518,11 @@ final class TieredPartition implements MetadataLog {
         }
 
         @Override
+        public long size(String key) throws IOException {
+            return reached(key).size(key);
+        }
+
+        @Override
         public void delete(String key) throws IOException {
             reached(key).delete(key);
         }

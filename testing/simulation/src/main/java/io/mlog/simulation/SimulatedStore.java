@@ -257,6 +257,16 @@ final class SimulatedStore {
         }
 
         @Override
+        public long size(String key) throws IOException {
+            call(key, null);
+            byte[] all = visible().get(key);
+            if (all == null) {
+                throw new NoSuchFileException(key);
+            }
+            return all.length;
+        }
+
+        @Override
         public void delete(String key) throws IOException {
             if (wrongStores.containsKey(broker)) {
                 visible().remove(key);

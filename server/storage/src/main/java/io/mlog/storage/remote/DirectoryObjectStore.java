@@ -106,6 +106,15 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
+    @Override
+    public long size(String key) throws IOException {
+        try (StoreFile file = files.open(path(key), FileStore.Open.READ)) {
+            return file.size();
+        } catch (AccessDeniedException denied) {
+            throw explained(denied);
+        }
+    }
+
     /** A bucket has no empty directories, so they are removed too. */
     @Override
     public void delete(String key) throws IOException {

@@ -65,6 +65,13 @@ public interface ObjectStore extends Closeable {
      */
     ReadableByteChannel get(String key, long position, long length) throws IOException;
 
+    /**
+     * The size of an object in bytes.
+     *
+     * @throws java.nio.file.NoSuchFileException if the object does not exist
+     */
+    long size(String key) throws IOException;
+
     /** Deletes an object; does nothing if it does not exist. */
     void delete(String key) throws IOException;
 

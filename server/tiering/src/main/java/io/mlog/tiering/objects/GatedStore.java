@@ -18,6 +18,11 @@ record GatedStore(ObjectStore store, RemoteObjects.Gate gate) implements ObjectS
     }
 
     @Override
+    public long size(String key) throws IOException {
+        return store.size(key);
+    }
+
+    @Override
     public void delete(String key) throws IOException {
         gate.confirm(store);
         store.delete(key);

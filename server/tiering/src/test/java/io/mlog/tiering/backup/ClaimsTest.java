@@ -527,6 +527,11 @@ class ClaimsTest {
         }
 
         @Override
+        public long size(String key) throws IOException {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void delete(String key) throws IOException {
             beforeDelete.visit(key);
             bucket.store.delete(key);

@@ -39,6 +39,8 @@ abstract class ObjectStoreContract {
             assertThat(read(store, "a/empty", 0, -1)).isEmpty();
             assertThat(read(store, "a/large", 0, -1)).isEqualTo(bytes);
             int size = bytes.length;
+            assertThat(store.size("a/large")).isEqualTo(size);
+            assertThat(store.size("a/empty")).isZero();
             for (int[] range : new int[][] {{0, 1}, {0, size}, {7, 300_000}, {size - 1, 1}}) {
                 assertThat(read(store, "a/large", range[0], range[1]))
                         .isEqualTo(Arrays.copyOfRange(bytes, range[0], range[0] + range[1]));
@@ -69,6 +71,7 @@ abstract class ObjectStoreContract {
                 assertThatThrownBy(() -> read(store, key, 0, -1))
                         .isInstanceOf(NoSuchFileException.class)
                         .hasMessageContaining(key);
+                assertThatThrownBy(() -> store.size(key)).isInstanceOf(NoSuchFileException.class);
                 assertThatThrownBy(() -> read(store, key, 5, 5))
                         .isInstanceOf(NoSuchFileException.class);
             }

@@ -123,6 +123,11 @@ final class StoreCheckTest {
         }
 
         @Override
+        public long size(String key) throws IOException {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void delete(String key) throws IOException {
             if (!isWrong(Step.DELETE)) {
                 real.delete(key);
