@@ -371,6 +371,23 @@ public final class TieredLog {
                 && (isKeptLocally() || replica.log().logStartOffset() <= remote().start());
     }
 
+    /**
+     * The leader epoch in which this broker must rebuild a lost manifest or page from the data
+     * objects, because its local log cannot replace them; -1 if it need not.
+     */
+    public int indexRebuildEpoch() {
+        if (missing == null || replica.stopped() != null) {
+            return -1;
+        }
+        Role role = replica.role();
+        boolean responsible =
+                role instanceof RebuildingLeader
+                        || (role instanceof LeaderReplica && !needsRewrite());
+        return responsible && missing().filter(it -> !it.isData() && it.rewritable).isPresent()
+                ? role.leaderEpoch()
+                : -1;
+    }
+
     // ---- ListOffsets
 
     OffsetFound earliestLocal() {

@@ -18,6 +18,7 @@ import io.mlog.tiering.read.GapSearch;
 import io.mlog.tiering.read.RemoteIndex;
 import io.mlog.tiering.read.RemoteReader;
 import io.mlog.tiering.read.WholeLog;
+import io.mlog.tiering.write.IndexRepairs;
 import io.mlog.tiering.write.ObjectAudit;
 import io.mlog.tiering.write.StoredRecords;
 import io.mlog.tiering.write.UploadSchedule;
@@ -51,6 +52,7 @@ final class RunningTier {
     final ChunkCache cache;
     final Uploader.Context uploads;
     private final Uploader uploader;
+    final IndexRepairs indexRepairs;
     final Collector collector;
     private final AtomicBoolean hurried = new AtomicBoolean();
     private volatile boolean closed;
@@ -124,6 +126,8 @@ final class RunningTier {
                         settings.uploadBytesPerSecond(),
                         settings.producerExpirationMs());
         this.uploader = new Uploader(uploads);
+        this.indexRepairs =
+                new IndexRepairs(uploads, threads.rebuilds(), context.cache().files(), cache);
         // Backups must not wait behind stalled uploads.
         this.backups =
                 new MetadataBackups(
@@ -163,6 +167,7 @@ final class RunningTier {
         repeat(MOST_TICK_MS, MOST_TICK_MS, copies::shrink);
 
         repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, audit::tick);
+        repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, indexRepairs::tick);
         GapSearch gaps =
                 new GapSearch(
                         pointers,

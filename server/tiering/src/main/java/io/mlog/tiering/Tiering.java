@@ -227,7 +227,9 @@ public final class Tiering implements Feature, RemoteTier {
                         .orElseThrow(() ->
                                 new IOException("the remote log no longer has offset " + offset));
         return new ObjectRepair(tier.uploads, replica, object, request)
-                .run(tier.context.cache().files(), tier.cache.scratchFile(2 * object.bytes()));
+                .run(
+                        tier.context.cache().files(),
+                        tier.cache.scratchFile("scratch", 2 * object.bytes()));
     }
 
     @Override
@@ -280,7 +282,8 @@ public final class Tiering implements Feature, RemoteTier {
     public void report(FindingReport report) {
         RunningTier present = running;
         if (present != null) {
-            new ReplicaFindings(pointers.image(), report).add(present.context.hosted());
+            new ReplicaFindings(pointers.image(), present.indexRepairs, report)
+                    .add(present.context.hosted());
             present.audit.report(report);
             String failure = present.guard.failure();
             if (settings.hasStore() && !failure.isEmpty()) {

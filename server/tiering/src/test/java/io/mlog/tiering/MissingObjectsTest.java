@@ -307,11 +307,14 @@ class MissingObjectsTest {
         log.uploadAndDropLocally();
         log.files.flipBit(log.objects(".manifest").getLast(), 100, 3);
         log.forgetIndexCopies();
+        log.files.delete(log.objects("01.data").getFirst());
 
         log.pass(6 * DELETE_DELAY_MS);
 
-        assertThat(findings(log)).contains("REMOTE_OBJECT_MISSING", "may be intact");
-        assertThat(log.objects(".data")).hasSize(3);
+        assertThat(findings(log))
+                .contains("REMOTE_OBJECT_MISSING", "offset 1 is missing", "keeps all data objects")
+                .doesNotContain("delete-records");
+        assertThat(log.objects(".data")).hasSize(2);
     }
 
     @Test

@@ -116,6 +116,19 @@ public final class RemoteFormat {
                                 list(in, RemoteFormat::aborted)));
     }
 
+    /** The intact footer that ends at the limit of {@code tail}, if there is one. */
+    public static Optional<Footer> footerAtEnd(ByteBuffer tail) {
+        for (int at = tail.limit() - CheckedFile.HEADER_BYTES; at >= tail.position(); at--) {
+            if (tail.getInt(at) == CheckedFile.MAGIC) {
+                Optional<Footer> footer = footer(tail.slice(at, tail.limit() - at));
+                if (footer.isPresent()) {
+                    return footer;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     public static ByteBuffer encode(Claim claim) {
         return encode(
                 FileKind.REMOTE_CLAIM,

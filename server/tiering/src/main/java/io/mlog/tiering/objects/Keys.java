@@ -22,6 +22,8 @@ public final class Keys {
     private static final Pattern VERSIONED =
             Pattern.compile("(\\d{10})-(\\d{10})-(\\p{XDigit}{16})[-.].*");
 
+    private static final Pattern DATA = Pattern.compile(".*-0(\\d{19})\\.data");
+
     private Keys() {}
 
     public static String backups(String cluster) {
@@ -66,6 +68,12 @@ public final class Keys {
         } catch (NumberFormatException tooLarge) {
             return Optional.empty();
         }
+    }
+
+    /** The base offset of a data object; negative for any other name. */
+    public static long baseOfData(String name) {
+        Matcher parts = DATA.matcher(name);
+        return parts.matches() ? Long.parseUnsignedLong(parts.group(1)) : -1;
     }
 
     private static String stem(Version version) {

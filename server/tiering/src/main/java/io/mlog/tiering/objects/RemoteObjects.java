@@ -33,6 +33,9 @@ public final class RemoteObjects implements AutoCloseable {
     /** Far above any real manifest or page; wrong bytes cannot exhaust the heap. */
     private static final int MOST_INDEX_BYTES = 16 << 20;
 
+    /** Enough for a footer with several hundred aborted transactions. */
+    private static final int USUAL_FOOTER_BYTES = 16 << 10;
+
     private final Opener opener;
     private final Gate gate;
     private final String cluster;
@@ -159,6 +162,37 @@ public final class RemoteObjects implements AutoCloseable {
                 object.bytes(),
                 object.footerBytes(),
                 bytes -> RemoteFormat.footer(bytes).filter(it -> it.matches(object)));
+    }
+
+    /** The footer of a data object of this cluster, and that footer's size. */
+    public record Tail(Footer footer, int footerBytes) {}
+
+    /** Finds the footer of a data object without its extent, which is in a manifest or page. */
+    public Tail tail(TopicIdPartition partition, String name) throws IOException {
+        String key = Keys.directory(cluster, partition) + name;
+        return twice(
+                key,
+                () -> {
+                    long size = store().size(key);
+                    Footer footer = footerAtEnd(key, size, USUAL_FOOTER_BYTES);
+                    if (footer == null && size > USUAL_FOOTER_BYTES) {
+                        footer = footerAtEnd(key, size, MOST_INDEX_BYTES);
+                    }
+                    if (footer == null || footer.chunks().isEmpty()) {
+                        throw corrupt(key, 0, size);
+                    }
+                    Footer.Chunk last = footer.chunks().getLast();
+                    return new Tail(footer, (int) (size - last.position() - last.bytes()));
+                });
+    }
+
+    private @Nullable Footer footerAtEnd(String key, long size, int maxBytes) throws IOException {
+        int length = Math.clamp(size, 1, maxBytes);
+        try (ReadableByteChannel in = store().get(key, Math.max(0, size - length), length)) {
+            byte[] bytes = Channels.newInputStream(in).readNBytes(length);
+            downloadedBytes.add(bytes.length);
+            return RemoteFormat.footerAtEnd(ByteBuffer.wrap(bytes)).orElse(null);
+        }
     }
 
     /** Whether a read has failed because the store says that the object does not exist. */

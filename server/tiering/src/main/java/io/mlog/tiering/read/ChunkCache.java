@@ -329,14 +329,14 @@ public final class ChunkCache {
         }
     }
 
-    /** A path for one temporary file of that size, which a restart deletes. Blocks on the disk. */
-    public Path scratchFile(long sizeBytes) throws IOException {
+    /** A path for a temporary file of that size, which a restart deletes. Blocks on the disk. */
+    public Path scratchFile(String name, long sizeBytes) throws IOException {
         if (disk.freeBytes.getAsLong() < sizeBytes) {
             throw new IOException(
                     "the local disk has no space for another " + sizeBytes + " bytes");
         }
         createDirectory();
-        return disk.directory.resolve("scratch");
+        return disk.directory.resolve(name);
     }
 
     private void createDirectory() throws IOException {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,12 +125,22 @@ public final class ManifestDraft {
     /** Also sets the upload time, which limits how long a wrong timestamp delays retention. */
     void add(DataObject object, long firstUploadMs, long uploadedMs) throws IOException {
         Extent extent = object.upload(before.partition(), id, version, firstUploadMs, uploadedMs);
+        lastEpoch = object.lastEpoch();
+        list(extent, object.aborted());
+    }
+
+    /** Advances the producer state by a batch of the next object that {@link #list} gets. */
+    void replay(ByteBuffer head) {
+        replay.replay(head, 0);
+    }
+
+    /** Lists an object that is in the store. */
+    void list(Extent extent, List<AbortedTransaction> aborted) throws IOException {
         objects.add(extent);
         bytes += extent.bytes();
         end = extent.end();
-        lastEpoch = object.lastEpoch();
         changed = true;
-        object.aborted().forEach(each -> aborting.putIfAbsent(each.markerOffset(), each));
+        aborted.forEach(each -> aborting.putIfAbsent(each.markerOffset(), each));
         aborting.headMap(end).clear();
         producers.advance(end);
         if (objects.size() >= PAGE_OBJECTS + UNPAGED_OBJECTS) {
@@ -165,6 +176,16 @@ public final class ManifestDraft {
         }
         changed = true;
         return true;
+    }
+
+    /** Uploads a page with the objects of {@code lost}. Returns false if that is not listed. */
+    boolean replacePage(Extent lost, List<Extent> paged) throws IOException {
+        int at = pages.indexOf(lost);
+        if (at >= 0) {
+            pages.set(at, uploadPage(paged));
+            changed = true;
+        }
+        return at >= 0;
     }
 
     private void writePage() throws IOException {
@@ -215,6 +236,7 @@ public final class ManifestDraft {
 
     /** Removes the oldest objects for as long as {@code expired} holds. */
     public void expire(Expiry expired) throws IOException {
+        removeDeletedPages();
         for (RemoteLog.Oldest oldest = oldest();
                 oldest.bytes() > 0 && expired.test(oldest, start, bytes);
                 oldest = oldest()) {
@@ -224,6 +246,17 @@ public final class ManifestDraft {
             changed = true;
             pages.subList(0, Extent.firstAfter(pages, removedTo)).clear();
             objects.subList(0, Extent.firstAfter(objects, removedTo)).clear();
+        }
+    }
+
+    /** These pages are not read, because their records may have been deleted after their loss. */
+    private void removeDeletedPages() {
+        List<Extent> deleted = pages.subList(0, Extent.firstAfter(pages, start));
+        if (!deleted.isEmpty()) {
+            removedTo = deleted.getLast().end();
+            deleted.clear();
+            bytes = Stream.concat(pages.stream(), objects.stream()).mapToLong(Extent::bytes).sum();
+            changed = true;
         }
     }
 

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reports the records that the store lacks, and those that are kept for lack of evidence. */
-public record ReplicaFindings(MetadataImage image, FindingReport report) {
+public record ReplicaFindings(
+        MetadataImage image, IndexRepairs indexRepairs, FindingReport report) {
     public void add(HostedPartitions hosted) {
         List<Partition> blocked = new ArrayList<>();
         for (Partition partition : hosted.all()) {
@@ -35,6 +37,10 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                         && partition.tiered().policy().isDisabled()) {
                     kept(partition.tiered(), partition.maintenance().localStarts());
                 }
+            } else {
+                indexRepairs
+                        .failure(partition)
+                        .ifPresent(failure -> unavailable(partition, failure));
             }
         }
         if (!blocked.isEmpty()) {
@@ -51,6 +57,22 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                                                     blocked.getFirst().name(),
                                                     problem)));
         }
+    }
+
+    /** An elected replica that is behind the store needs the manifest before it can lead. */
+    private void unavailable(Partition partition, IndexRepairs.Failure failure) {
+        report.topic(
+                Level.PROBLEM,
+                FindingCause.REMOTE_OBJECT_MISSING,
+                partition.name().topic(),
+                1,
+                "The leader of %s needs the missing or corrupt object %s. %sPut the objects back from a copy of the store."
+                        .formatted(partition.name(), failure.key(), describe(failure)));
+    }
+
+    private static String describe(IndexRepairs.Failure failure) {
+        return "The leader cannot rebuild that object from the data objects: %s. "
+                .formatted(failure.problem());
     }
 
     private void kept(TieredLog log, Map<Integer, Long> starts) {
@@ -86,14 +108,17 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
         long from = Math.max(missing.from(), log.startOffset());
         long unreadableEnd = Math.min(missing.to(), partition.log().logStartOffset());
         boolean unreadable = from < unreadableEnd;
+        IndexRepairs.Failure failure = indexRepairs.failure(partition).orElse(null);
         String advice;
         if (!missing.rewritable()) {
             advice =
                     "The broker may be using the wrong store. Check its mount and its address with mlog remote check.";
+        } else if (log.indexRebuildEpoch() >= 0 && failure == null) {
+            advice = "The leader is rebuilding that object from the data objects.";
         } else if (unreadable) {
             advice =
                     "The leader cannot serve these records. "
-                            + recovery(partition, missing, from, unreadableEnd);
+                            + recovery(partition, missing, from, unreadableEnd, failure);
         } else if (log.needsRewrite()) {
             advice = "The leader has the records, and is uploading them again.";
         } else {
@@ -115,11 +140,16 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                                 missing.to() - 1,
                                 log.name(),
                                 missing.key(),
-                                advice));
+                                (failure == null ? "" : describe(failure)) + advice));
     }
 
-    /** A deletion is offered only if no replica has any of the missing records. */
-    private String recovery(Partition partition, Missing missing, long from, long end) {
+    /** A deletion is offered only if no replica or data object has any of the missing records. */
+    private String recovery(
+            Partition partition,
+            Missing missing,
+            long from,
+            long end,
+            IndexRepairs.@Nullable Failure failure) {
         TieredLog log = partition.tiered();
         Map<Integer, Long> starts = partition.maintenance().localStarts();
         if (starts.isEmpty()) {
@@ -150,16 +180,18 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                             + " To permanently delete all records below offset %s instead, run mlog topic delete-records %s --before-offset %s."
                                     .formatted(end, target, end);
         }
-        advice +=
-                "The data objects in the same directory may be intact: copy them before you delete any records. ";
+        long lostEnd = failure == null ? from : Math.min(end, failure.lostEnd());
+        if (lostEnd <= from) {
+            return advice + "The leader keeps all data objects, and retries the rebuild.";
+        }
         if (start < from) {
             advice +=
                     "Offsets %s to %s are intact, and the deletion below removes them too. To keep them, move stalled consumers to offset %s instead. To save them first, redirect the output of mlog consume %s --max %s --output json. "
-                            .formatted(start, from - 1, end, target, from - start);
+                            .formatted(start, from - 1, lostEnd, target, from - start);
         }
         return advice
                 + "If the objects are lost, permanently delete all records below offset %s with mlog topic delete-records %s --before-offset %s."
-                        .formatted(end, target, end);
+                        .formatted(lostEnd, target, lostEnd);
     }
 
     private static String lastRepair(Partition partition) {

@@ -178,6 +178,11 @@ final class StagedObject {
 
     /** The batches of the replacement. */
     ObjectStore.Content content() {
+        return content(file, downloaded, size);
+    }
+
+    /** The {@code size} bytes from {@code start} to the end of a file. */
+    static ObjectStore.Content content(StoreFile file, long start, long size) {
         return new ObjectStore.Content() {
             @Override
             public long size() {
@@ -186,7 +191,7 @@ final class StagedObject {
 
             @Override
             public void read(long position, ByteBuffer target) throws IOException {
-                file.read(target, downloaded + position);
+                file.read(target, start + position);
             }
         };
     }

@@ -128,7 +128,10 @@ public final class StoredRecords {
         if (found != null) {
             if (known == null
                     || found.from() < known.from()
-                    || found.rewritable() != known.rewritable()) {
+                    || found.rewritable() != known.rewritable()
+                    || (known.isData()
+                            && !found.isData()
+                            && found.from() <= Math.max(known.from(), remote.start()))) {
                 LOG.warn(
                         "the object {} with offsets {} to {} of {} is missing from the remote store, or corrupt",
                         found.key(),

@@ -311,6 +311,22 @@ class TieredReplicasTest {
         Numbered.verify(cluster.addresses(), topic, 0, 600);
     }
 
+    @Test
+    void aManifestThatNoBrokerHasIsRebuiltFromTheDataObjects() throws Exception {
+        BrokerProcess broker = cluster.process(3);
+        TieredTopic topic = TieredTopic.create(cluster.admin, "unlisted", List.of(3), Map.of());
+        topic.awaitOnlyRemote(Numbered.write(cluster.addresses(), topic, 300));
+        broker.kill9();
+        for (Path manifest : cluster.store.objects(topic, ".manifest")) {
+            Files.deleteIfExists(manifest);
+        }
+
+        broker.start();
+
+        topic.awaitOnlyRemote(Numbered.write(cluster.addresses(), topic, 100));
+        Numbered.verify(cluster.addresses(), topic, 0, 400);
+    }
+
     private static void awaitEmptyDisk(TieredTopic topic, int id) {
         Path directory = cluster.broker(id).dataDir().resolve(topic.name() + "-0");
         topic.await(
