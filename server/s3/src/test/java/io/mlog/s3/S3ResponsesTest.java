@@ -54,8 +54,23 @@ final class S3ResponsesTest {
         return List.of(
                 () -> store.put("a/key", Content.of(ByteBuffer.allocate(10))),
                 () -> store.get("a/key", 0, -1),
+                () -> store.size("a/key"),
                 () -> store.delete("a/key"),
                 () -> store.list("a/", ""));
+    }
+
+    @Test
+    void sizeComesFromTheRangeOfTheFirstByte() throws Exception {
+        try (S3Fixture s3 = responding(206, "x", "Content-Range: bytes 0-0/5000000000")) {
+            assertThat(s3.store().size("a/key")).isEqualTo(5_000_000_000L);
+        }
+        try (S3Fixture s3 = responding(416, error("InvalidRange", "text"))) {
+            assertThat(s3.store().size("a/empty")).isZero();
+        }
+        try (S3Fixture s3 = responding(206, "x", "Content-Range: bytes 0-0/*")) {
+            assertThatThrownBy(() -> s3.store().size("a/key"))
+                    .hasMessageContaining("lacks the size");
+        }
     }
 
     @Test
@@ -108,7 +123,7 @@ final class S3ResponsesTest {
                                         : IOException.class)
                         .hasMessageContainingAll("s3://logs/prod/a/", cause, "HTTP " + status);
             }
-            assertThat(s3.server().requests()).hasSize(4 * attempts);
+            assertThat(s3.server().requests()).hasSize(5 * attempts);
         }
     }
 
