@@ -16,6 +16,9 @@ import java.util.Collection;
  * <p>A broker uses its own clock unless that is more than {@link #TOLERANCE_MS} ahead of the
  * confirmed time. A slow clock is never advanced for deletions, because it has dated the files.
  *
+ * <p>Until a peer's clock is known, data is dated without a step back of the own clock. That ends
+ * after {@link #JUMP_DELAY_MS}, because the step may have corrected a fast clock.
+ *
  * <p>Clocks are kept as offsets from this broker's monotonic clock, {@code uptimeMs}. A reading of
  * a peer therefore stays usable while that peer is offline, and a jump of the own clock is noticed
  * by the first call that sees it.
@@ -33,7 +36,11 @@ public final class ClockAgreement {
     /** How many clocks, including the own one, confirm a time; 1 for a broker without peers. */
     private final int quorum;
 
+    /** For deletions, which follow a step back at once. */
     private final Own own;
+
+    /** For dating. A jump in either direction waits, so a fast clock's return is no step back. */
+    private final Own steady;
 
     /** How the own clock compares with the evidence. */
     public sealed interface Status {
@@ -43,7 +50,11 @@ public final class ClockAgreement {
         /** No other broker has reported its clock yet. */
         record Unknown() implements Status {}
 
-        /** The clock of a broker without peers has jumped, and is not used yet. */
+        /**
+         * The clock of a broker without peers has jumped, and is not used yet.
+         *
+         * @param aheadMs negative if the clock has stepped back
+         */
         record Jumped(long aheadMs, long remainingMs) implements Status {}
 
         /**
@@ -58,25 +69,42 @@ public final class ClockAgreement {
     /** The own clock's accepted offset, and the offset that it has had since {@code sinceMs}. */
     private record Own(long acceptedMs, long latestMs, long sinceMs) {
         Own next(long offsetMs, long uptimeMs) {
-            long jumpedMs = offsetMs > latestMs + TOLERANCE_MS ? uptimeMs : sinceMs;
-            boolean accepted =
-                    offsetMs <= acceptedMs + TOLERANCE_MS || uptimeMs - jumpedMs >= JUMP_DELAY_MS;
+            return next(offsetMs, uptimeMs, offsetMs - latestMs, offsetMs - acceptedMs);
+        }
+
+        Own nextSteady(long offsetMs, long uptimeMs) {
+            return next(
+                    offsetMs,
+                    uptimeMs,
+                    Math.abs(offsetMs - latestMs),
+                    Math.abs(offsetMs - acceptedMs));
+        }
+
+        private Own next(long offsetMs, long uptimeMs, long stepMs, long errorMs) {
+            long jumpedMs = stepMs > TOLERANCE_MS ? uptimeMs : sinceMs;
+            boolean accepted = errorMs <= TOLERANCE_MS || uptimeMs - jumpedMs >= JUMP_DELAY_MS;
             return accepted
                     ? new Own(offsetMs, offsetMs, uptimeMs)
                     : new Own(acceptedMs, offsetMs, jumpedMs);
         }
+
+        Status.Jumped jump(long uptimeMs) {
+            return new Status.Jumped(latestMs - acceptedMs, sinceMs + JUMP_DELAY_MS - uptimeMs);
+        }
     }
 
-    private ClockAgreement(long[] peerOffsetsMs, int quorum, Own own) {
+    private ClockAgreement(long[] peerOffsetsMs, int quorum, Own own, Own steady) {
         this.peerOffsetsMs = peerOffsetsMs;
         this.quorum = quorum;
         this.own = own;
+        this.steady = steady;
     }
 
     /** The state of a broker that has just started, and does not know its peers yet. */
     public static ClockAgreement start(long wallMs, long uptimeMs) {
         long offsetMs = wallMs - uptimeMs;
-        return new ClockAgreement(new long[0], 2, new Own(offsetMs, offsetMs, uptimeMs));
+        Own own = new Own(offsetMs, offsetMs, uptimeMs);
+        return new ClockAgreement(new long[0], 2, own, own);
     }
 
     /**
@@ -94,7 +122,8 @@ public final class ClockAgreement {
         return new ClockAgreement(
                 offsetsMs.stream().mapToLong(Long::longValue).sorted().toArray(),
                 alone ? 1 : Math.max(2, Math.min(majority, known)),
-                own.next(wallMs - uptimeMs, uptimeMs));
+                own.next(wallMs - uptimeMs, uptimeMs),
+                steady.nextSteady(wallMs - uptimeMs, uptimeMs));
     }
 
     /** The time for deletions by age; 0 while it is unknown. */
@@ -112,7 +141,8 @@ public final class ClockAgreement {
      */
     public long datingMs(long wallMs, long uptimeMs) {
         if (peerOffsetsMs.length == 0) {
-            return wallMs;
+            long steadyMs = uptimeMs + steady.acceptedMs;
+            return steadyMs > wallMs + TOLERANCE_MS ? steadyMs : wallMs;
         }
         long offsetMs = wallMs - uptimeMs;
         long earliestMs = reachedMs(offsetMs) - TOLERANCE_MS;
@@ -121,13 +151,13 @@ public final class ClockAgreement {
     }
 
     /**
-     * The timestamp for records of a {@code LogAppendTime} topic. A clock that may be slow yields
-     * to the majority or, if no majority decides, to the later clock. A timestamp that is too early
+     * The timestamp that the broker gives to records. A clock that may be slow yields to the
+     * majority or, if no majority decides, to the later clock. A timestamp that is too early
      * deletes its records early, whereas retention ignores a timestamp in the future.
      */
     public long stampMs(long wallMs, long uptimeMs) {
         if (peerOffsetsMs.length == 0) {
-            return wallMs;
+            return datingMs(wallMs, uptimeMs);
         }
         long laterMs = uptimeMs + notPassedMs(wallMs - uptimeMs);
         return laterMs > wallMs + TOLERANCE_MS ? laterMs : datingMs(wallMs, uptimeMs);
@@ -140,10 +170,11 @@ public final class ClockAgreement {
         }
         if (isAlone()) {
             Own now = own.next(offsetMs, uptimeMs);
-            return now.acceptedMs == offsetMs
-                    ? new Status.Agreed()
-                    : new Status.Jumped(
-                            offsetMs - now.acceptedMs, now.sinceMs + JUMP_DELAY_MS - uptimeMs);
+            Own dating = steady.nextSteady(offsetMs, uptimeMs);
+            if (now.acceptedMs != offsetMs) {
+                return now.jump(uptimeMs);
+            }
+            return dating.acceptedMs > offsetMs ? dating.jump(uptimeMs) : new Status.Agreed();
         }
         long aheadMs = offsetMs - reachedMs(offsetMs);
         long behindMs = notPassedMs(offsetMs) - offsetMs;

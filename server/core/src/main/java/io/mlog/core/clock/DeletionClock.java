@@ -1,5 +1,7 @@
 package io.mlog.core.clock;
 
+import java.util.OptionalLong;
+
 /**
  * Limits the time by which data expires to what {@link ClockAgreement} has confirmed. Any thread;
  * does not block.
@@ -20,5 +22,10 @@ public interface DeletionClock {
      */
     default long stampMs(long nowMs) {
         return nowMs;
+    }
+
+    /** The time that may be the true one if the system clock is slow; empty without such a sign. */
+    default OptionalLong laterMs() {
+        return OptionalLong.empty();
     }
 }

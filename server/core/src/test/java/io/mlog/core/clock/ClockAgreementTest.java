@@ -134,13 +134,61 @@ class ClockAgreementTest {
     }
 
     @Test
-    void aSingleBrokerFollowsSmallStepsAndStepsBackAtOnce() {
-        for (long stepMs : List.of(5 * MINUTE_MS, 5 * MINUTE_MS, -YEAR_MS)) {
-            errorMs += stepMs;
+    void aSingleBrokerFollowsSmallStepsAtOnce() {
+        for (long minutes : List.of(5, 5, -5, -5, -5, -5)) {
+            errorMs += minutes * MINUTE_MS;
             passAlone(1000);
             assertThat(deletionMs()).isEqualTo(wallMs());
+            assertDatesBy(wallMs());
             assertThat(status()).isEqualTo(new Status.Agreed());
         }
+    }
+
+    @Test
+    void aSingleBrokerDeletesByAStepBackAtOnceAndDatesByItAfterTheDelay() {
+        passAlone(0);
+        errorMs = -YEAR_MS;
+        assertDatesBy(trueMs());
+
+        passAlone(0);
+        passAlone(JUMP_DELAY_MS - 1);
+        assertDatesBy(trueMs());
+        assertThat(deletionMs()).isEqualTo(wallMs());
+        assertThat(status()).isEqualTo(new Status.Jumped(-YEAR_MS, 1));
+
+        passAlone(1);
+        assertDatesBy(wallMs());
+        assertThat(status()).isEqualTo(new Status.Agreed());
+    }
+
+    @Test
+    void aBrokerThatHasHeardNoPeerDatesWithoutAStepBack() {
+        tick(List.of(), 2);
+        errorMs = -YEAR_MS;
+        tick(List.of(), 2);
+
+        assertDatesBy(trueMs());
+    }
+
+    @Test
+    void aFastClockThatIsCorrectedWithinTheDelayLeavesNoTrace() {
+        errorMs = YEAR_MS;
+        passAlone(0);
+        passAlone(JUMP_DELAY_MS - 1);
+
+        errorMs = 0;
+        passAlone(0);
+
+        assertDatesBy(trueMs());
+        assertThat(status()).isEqualTo(new Status.Agreed());
+    }
+
+    @Test
+    void aPeerConfirmsAStepBackAtOnce() {
+        errorMs = -YEAR_MS;
+        tick(List.of(BOOT_MS - YEAR_MS), 1);
+
+        assertDatesBy(wallMs());
     }
 
     @Test
@@ -155,6 +203,11 @@ class ClockAgreementTest {
         return Stream.of(errorsInMinutes.split(" "))
                 .map(minutes -> BOOT_MS + Long.parseLong(minutes) * MINUTE_MS)
                 .toList();
+    }
+
+    private void assertDatesBy(long timeMs) {
+        assertThat(agreement.datingMs(wallMs(), uptimeMs)).isEqualTo(timeMs);
+        assertThat(agreement.stampMs(wallMs(), uptimeMs)).isEqualTo(timeMs);
     }
 
     private void passAlone(long ms) {

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,20 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     @Override
     public long stampMs(long nowMs) {
         return Math.max(nowMs, agreement.stampMs(wall.millis(), timer.nowMs()));
+    }
+
+    @Override
+    public OptionalLong laterMs() {
+        long wallMs = wall.millis();
+        long stampMs = agreement.stampMs(wallMs, timer.nowMs());
+        return stampMs > wallMs + ClockAgreement.TOLERANCE_MS
+                ? OptionalLong.of(stampMs)
+                : OptionalLong.empty();
+    }
+
+    /** The clock for records that this broker creates, or that arrive without a timestamp. */
+    public InstantSource recordClock() {
+        return () -> Instant.ofEpochMilli(stampMs(millis()));
     }
 
     @Override
@@ -196,6 +211,10 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                             : Optional.of(
                                     "%s delays deletions by age, because it cannot read the clock of any other broker. Start the other brokers, and check that their client ports are reachable."
                                             .formatted(nodeId));
+            case Status.Jumped(long aheadMs, long remainingMs) when aheadMs < 0 ->
+                    Optional.of(
+                            "The clock of %s has jumped back by %s. New timestamps ignore the jump for another %s, so that their records do not expire early. If the clock is wrong, correct it before then, and before you restart the broker."
+                                    .formatted(nodeId, span(-aheadMs), span(remainingMs)));
             case Status.Jumped(long aheadMs, long remainingMs) ->
                     Optional.of(
                             "The clock of %s has jumped ahead by %s. Deletions by age ignore the jump for another %s. If the clock is wrong, correct it before then, and before you restart the broker."

@@ -68,7 +68,23 @@ class ClusterClockTest {
         pass(clock, 1000);
 
         assertThat(clock.stampMs(clock.millis())).isEqualTo(time.millis());
+        assertThat(clock.recordClock().millis()).isEqualTo(time.millis());
+        assertThat(clock.laterMs()).hasValue(time.millis());
         assertThat(deletionMs(clock)).isEqualTo(time.millis() + errorMs);
+    }
+
+    @Test
+    void aSingleBrokerReportsAStepBackAndStampsWithoutIt() {
+        ClusterClock clock = firstOf(1);
+        assertThat(clock.laterMs()).isEmpty();
+
+        errorMs = -9 * DAY_MS;
+        pass(clock, 1000);
+
+        assertThat(clock.recordClock().millis()).isEqualTo(time.millis());
+        assertThat(clock.laterMs()).hasValue(time.millis());
+        assertThat(findings(clock))
+                .contains("CLOCK_SKEW", "node-1 has jumped back by 9 days", "another 60 min");
     }
 
     @Test

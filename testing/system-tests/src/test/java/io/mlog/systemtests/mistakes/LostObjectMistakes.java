@@ -86,13 +86,18 @@ abstract class LostObjectMistakes {
                             admin, "orders", List.of(1), Map.of("retention.ms", "604800000"));
             Numbered.write(broker.address(), topic, 20);
 
+            // A running broker would ignore each jump of its clock for an hour.
+            broker.stop();
             Files.createFile(slow);
+            broker.start();
             assertThatThrownBy(() -> Numbered.write(broker.address(), topic, 1))
                     .as("the broker's clock is slow")
                     .hasCauseInstanceOf(InvalidTimestampException.class);
             topic.set(TIERED);
             topic.awaitUploaded();
+            broker.stop();
             Files.delete(slow);
+            broker.start();
 
             // The leader applies retention before each upload.
             Numbered.write(broker.address(), topic, 1);
