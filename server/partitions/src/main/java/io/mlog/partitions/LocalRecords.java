@@ -45,6 +45,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -125,7 +126,7 @@ public final class LocalRecords implements RecordService {
                 refuse(refusal.get(), part.partition(), index, operation);
                 return;
             }
-            Optional<BadRecords> bad = check(part, partition.settings(), room);
+            Optional<BadRecords> bad = check(part, partition, room);
             RegistryWrites guard = guardOf(part, command.caller());
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
@@ -240,12 +241,18 @@ public final class LocalRecords implements RecordService {
         }
     }
 
-    private Optional<BadRecords> check(
-            PartitionBatches part, PartitionSettings settings, Room room) {
+    /** While this broker's clock may be slow, timestamps may also be valid by the later time. */
+    private Optional<BadRecords> check(PartitionBatches part, Partition partition, Room room) {
+        PartitionSettings settings = partition.settings();
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
-        return RecordsCheck.produced(
-                part.batches(), limits, settings.topic().compact(), clock.millis(), room);
+        boolean keyed = settings.topic().compact();
+        Optional<BadRecords> bad =
+                RecordsCheck.produced(part.batches(), limits, keyed, clock.millis(), room);
+        OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
+        return laterMs.isPresent()
+                ? RecordsCheck.produced(part.batches(), limits, keyed, laterMs.getAsLong(), room)
+                : bad;
     }
 
     /** As the topic wants them, which may make them too large. */

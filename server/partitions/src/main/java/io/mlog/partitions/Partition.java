@@ -17,6 +17,7 @@ import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -359,6 +360,11 @@ public final class Partition implements FetchTarget {
     /** The configuration in force. Any thread. */
     public PartitionSettings settings() {
         return replica.settings();
+    }
+
+    /** The time that may be the true one if this broker's clock is slow. Any thread. */
+    OptionalLong laterMs() {
+        return replica.context().deletionClock().laterMs();
     }
 
     /** Why the partition is not served here, empty while it is. Any thread; takes no lock. */

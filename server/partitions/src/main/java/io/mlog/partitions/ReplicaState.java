@@ -108,6 +108,7 @@ final class ReplicaState {
         this.settings = settings;
         this.context = context;
         this.flushRequest = flushRequest;
+        log.redateBy(context.deletionClock()::laterMs);
         this.highWatermark =
                 new HighWatermark(
                         Math.max(

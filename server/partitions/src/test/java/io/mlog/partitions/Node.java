@@ -54,6 +54,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -164,6 +165,13 @@ final class Node implements AutoCloseable {
                                     @Override
                                     public long stampMs(long nowMs) {
                                         return nowMs + peerAheadMs;
+                                    }
+
+                                    @Override
+                                    public OptionalLong laterMs() {
+                                        return peerAheadMs == 0
+                                                ? OptionalLong.empty()
+                                                : OptionalLong.of(stampMs(time.millis()));
                                     }
                                 }));
         hosted.add(opened);

@@ -163,6 +163,7 @@ final class LogAppender {
         int first = batches.position();
         try {
             active.append(batches, nowMs, config.indexIntervalBytes());
+            log.written(active);
             journal.appended(active, batches, first);
             log.moved();
         } catch (NoDescriptorException nothingWritten) {
@@ -182,6 +183,7 @@ final class LogAppender {
         try {
             log.context().synced().withdraw(); // This truncation is not fsynced now.
             DescriptorWait.run(active::cutToEnd);
+            log.written(active);
         } catch (IOException e) {
             throw log.health().fail("a write failed and could not be undone", e);
         }

@@ -10,6 +10,8 @@ import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * The shared state of one open log: its directory, segments, start offset, the leader epochs of its
@@ -24,6 +26,7 @@ final class LogState {
     private final FirstSegmentMark mark;
     private volatile LeaderEpochs epochs;
     private volatile long startOffset;
+    private volatile Supplier<OptionalLong> laterMs = OptionalLong::empty;
 
     LogState(
             LogContext context,
@@ -80,6 +83,19 @@ final class LogState {
         Segment[] list = segments.list();
         int at = LogSegments.floor(list, segment.baseOffset());
         return at >= 0 && list[at] == segment && segment.cuts() == cuts;
+    }
+
+    /** See {@link PartitionLog#redateBy}. */
+    void redateBy(Supplier<OptionalLong> clock) {
+        laterMs = clock;
+    }
+
+    /** Called after each change of a segment's file, which the system clock dates. */
+    void written(Segment segment) {
+        OptionalLong later = laterMs.get();
+        if (later.isPresent()) {
+            segment.redate(later.getAsLong());
+        }
     }
 
     /** Segments that left the log and wait for their readers. */

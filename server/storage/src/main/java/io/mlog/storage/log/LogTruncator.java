@@ -137,6 +137,7 @@ final class LogTruncator {
                 log.dropped().add(list[i]);
             }
             segment.truncate(cut, largest);
+            log.written(segment);
             makeCutDurable(segment, list.length > kept + 1);
             log.endAt(cut.offset());
             flush.namesChanged();

@@ -30,8 +30,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,6 +145,15 @@ public final class PartitionLog {
      */
     public void appendCopied(ByteBuffer batches, long nowMs) {
         appender.appendCopied(batches, nowMs);
+    }
+
+    /**
+     * Keeps a slow system clock from making the segments that are written from now on look old.
+     *
+     * @param laterMs returns the time that may be the true one, or nothing if the clock is not slow
+     */
+    public void redateBy(Supplier<OptionalLong> laterMs) {
+        log.redateBy(laterMs);
     }
 
     /** Closes the active segment, when it has records, and starts another. */

@@ -187,6 +187,22 @@ public final class Segment {
         end = at;
     }
 
+    /**
+     * Corrects the time of the last write, which came from a system clock that may be slow. The
+     * file gets that time too, because a restart reads it from there.
+     *
+     * @param laterMs the time that may be the true one
+     */
+    public void redate(long laterMs) {
+        times.redate(maxTimestamp, laterMs);
+        try {
+            store.lastModifiedMs(files.log(), times.lastAppendMs());
+        } catch (IOException e) {
+            // The write has succeeded, and the next one tries again.
+            LOGGER.debug("cannot set the modification time of {}: {}", files.log(), e.toString());
+        }
+    }
+
     /** Keeps the batches of the last {@link #append} in memory, if they are small. */
     public void copyLastAppend(RecentAppends recent, ByteBuffer batches, int first) {
         int position = end.position() - (batches.limit() - first);

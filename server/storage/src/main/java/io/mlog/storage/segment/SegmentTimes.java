@@ -54,6 +54,16 @@ final class SegmentTimes {
         aheadSinceMs = NONE;
     }
 
+    /**
+     * Moves the last append to {@code laterMs} if the segment would age from it. Other segments age
+     * by their timestamps, and must not get a time that may come from another broker's fast clock.
+     */
+    void redate(long maxTimestamp, long laterMs) {
+        if (maxTimestamp < FIRST_CREDIBLE_MS || maxTimestamp > laterMs + CLOCK_SKEW_MS) {
+            lastAppendMs = laterMs;
+        }
+    }
+
     /** Time of the first append of segments that were written anew as this one. */
     void firstAppend(long ms) {
         firstAppendMs = ms;
