@@ -294,7 +294,7 @@ final class BrokerStart {
                 scans,
                 given.memory(),
                 broker.timer(),
-                broker.clock(),
+                broker.clock().recordClock(),
                 member.registration().founded());
     }
 

@@ -33,6 +33,8 @@ import java.util.stream.IntStream;
 
 /** One broker's view of the metadata, which a test changes directly, and its other parts. */
 public final class TestBroker {
+    public static final long RECORD_TIME_MS = 1_700_000_000_000L;
+
     public final int id;
     public MemoryBudget memory = new MemoryBudget(1L << 30);
     public DeadLetterRules rules = new DeadLetterRules("dlq.", false, 1 << 20);
@@ -163,6 +165,7 @@ public final class TestBroker {
                 new Users(),
                 timer,
                 () -> Instant.ofEpochMilli(timer.nowMs()),
+                () -> Instant.ofEpochMilli(RECORD_TIME_MS),
                 memory);
     }
 }

@@ -46,6 +46,7 @@ record RunningShares(Shares shares) {
                         broker.callers(),
                         broker.timer(),
                         InstantSource.system(),
+                        broker.clock().recordClock(),
                         broker.memory());
         return new RunningShares(new Shares(context, broker.workers()));
     }

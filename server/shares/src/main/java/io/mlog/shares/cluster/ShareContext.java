@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateTopic returns {@code __share_group_state}, and creates it if necessary
  * @param deadLetterRules the current settings
  * @param storeMissed stores a group's missed offsets in the metadata; null removes them
+ * @param recordClock gives the timestamps of dead letters
  */
 public record ShareContext(
         int brokerId,
@@ -35,6 +36,7 @@ public record ShareContext(
         Callers callers,
         Timer timer,
         InstantSource clock,
+        InstantSource recordClock,
         MemoryBudget memory) {
 
     /** The newest metadata that this broker has. */

@@ -98,7 +98,7 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                         .map(text -> Integer.parseInt(text.strip()))
                         .orElse(rules.defaultMaxBatchBytes());
         DeadLetterBatch batch =
-                new DeadLetterBatch(letters, maxBatchBytes, System.currentTimeMillis());
+                new DeadLetterBatch(letters, maxBatchBytes, broker.recordClock().millis());
         if (letters.copy()) {
             copyRecords(letters, batch);
         } else {

@@ -78,6 +78,13 @@ class DeadLetterTopicsTest {
                         kafkasHeader("MESSAGE") + "=rejected");
     }
 
+    @Test
+    void aDeadLetterIsNotStampedByTheSystemClock() {
+        write(false, 7, 7).join();
+
+        assertThat(written().getFirst().timestamp()).isEqualTo(TestBroker.RECORD_TIME_MS);
+    }
+
     private static Object kafkasHeader(String name) throws ReflectiveOperationException {
         var field =
                 Class.forName(

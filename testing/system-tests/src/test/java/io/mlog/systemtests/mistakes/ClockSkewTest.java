@@ -3,6 +3,7 @@ package io.mlog.systemtests.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClockLibrary;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.JsonRpc;
@@ -23,11 +24,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All brokers start 8 days in the past, so that a return to the present is a jump ahead. */
+/** Brokers whose clocks switch between the present and 8 days earlier. */
 final class ClockSkewTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int SEGMENT_BYTES = 1 << 20;
 
+    /** All brokers start in the past, so that a return to the present is a jump ahead. */
     @Test
     void aLeaderWhoseClockJumpsExpiresOnlyWhatHasExpiredForTheMajority(@TempDir Path directory)
             throws Exception {
@@ -60,7 +62,7 @@ final class ClockSkewTest {
                 assertThat(topic.start()).isOne();
                 assertThat(new Why(cluster.addresses()).await("CLOCK_SKEW").sentence())
                         .contains("node-" + leader + " is 8 days ahead");
-                assertThat(timestampOfJsonProduce(cluster.node(leader)))
+                assertThat(timestampOfJsonProduce(cluster.node(leader), 2))
                         .as("the time of the majority")
                         .isBefore(Instant.now().minus(Duration.ofDays(7)));
 
@@ -70,8 +72,54 @@ final class ClockSkewTest {
         }
     }
 
+    @Test
+    void aSingleBrokerStampsRecordsWithoutAStepBackOfItsClock(@TempDir Path directory)
+            throws Exception {
+        Tools.requireOrSkip("gcc");
+        Path slow = directory.resolve("slow");
+        try (BrokerProcess broker =
+                        BrokerProcess.in(directory.resolve("data"))
+                                .environment("LD_PRELOAD", ClockLibrary.compileInto(directory))
+                                .environment("SLOW_CLOCK", slow.toString());
+                Admin admin = KafkaClients.admin(broker.address())) {
+            broker.start();
+            TieredTopic.with(admin, "orders", List.of(1), Map.of());
+            Instant dayAgo = Instant.now().minus(Duration.ofDays(1));
+
+            Files.createFile(slow);
+
+            assertThat(timestampOfJsonProduce(broker, 1)).isAfter(dayAgo);
+            assertThat(new Why(broker.address()).await("CLOCK_SKEW").sentence())
+                    .contains("has jumped back by 8 days");
+        }
+    }
+
+    @Test
+    void theSlowOneOfTwoBrokersStampsRecordsWithTheOtherClock(@TempDir Path directory)
+            throws Exception {
+        Tools.requireOrSkip("gcc");
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 2)) {
+            cluster.node(1)
+                    .environment("LD_PRELOAD", ClockLibrary.compileInto(directory))
+                    .environment("SLOW_CLOCK", "" + Files.createFile(directory.resolve("slow")));
+            cluster.start();
+            try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+                TieredTopic.with(admin, "orders", List.of(1, 2), Map.of());
+            }
+            Why why = new Why(cluster.addresses());
+            Await.until(
+                    LIMIT,
+                    "node 1 to read the other clock",
+                    () -> why.findings().toString().contains("node-1 is 8 days behind"));
+            assertThat(cluster.leader(1, "orders")).isOne();
+
+            assertThat(timestampOfJsonProduce(cluster.node(1), 1))
+                    .isAfter(Instant.now().minus(Duration.ofDays(1)));
+        }
+    }
+
     /** The record is too small to begin a segment. */
-    private static Instant timestampOfJsonProduce(TestBroker broker) throws Exception {
+    private static Instant timestampOfJsonProduce(TestBroker broker, int records) throws Exception {
         JsonRpc.call(
                 broker.rpcPort(),
                 "{\"id\":1,\"type\":\"Produce\",\"topic\":\"orders\",\"text\":\"now\",\"acks\":2}");
@@ -82,7 +130,7 @@ final class ClockSkewTest {
                     List.of(new TopicPartition("orders", 0)),
                     record -> timestamps.add(record.timestamp()));
         }
-        assertThat(timestamps).hasSize(2);
+        assertThat(timestamps).hasSize(records);
         return Instant.ofEpochMilli(timestamps.getLast());
     }
 
