@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Switches one broker's clock between the true time and either a year later or a year earlier. No
- * record may expire.
+ * Switches one broker's clock between the true time, a year later and a year earlier. No record may
+ * expire.
  *
- * <p>The steps stay within the documented limits for a slow clock. The clock is behind only while
- * the broker has a reading of another clock. It is never both ahead and behind in one run, because
- * a slow clock must not append to a segment with timestamps in the future.
+ * <p>The broker never starts with a slow clock, because it trusts that clock until it has read
+ * another one.
  */
 final class ClockSteps {
     private static final long YEAR_MS = Duration.ofDays(365).toMillis();
@@ -18,14 +17,12 @@ final class ClockSteps {
     private final Cluster cluster;
     private final RandomGenerator random;
     private final SimulatedBroker victim;
-    private final int errorYears;
     private boolean over;
 
     ClockSteps(Cluster cluster, RandomGenerator random) {
         this.cluster = cluster;
         this.random = random;
         this.victim = cluster.broker(1 + random.nextInt(Settings.REPLICAS));
-        this.errorYears = random.nextBoolean() ? 1 : -1;
     }
 
     void begin() {
@@ -35,7 +32,7 @@ final class ClockSteps {
                         "clock step",
                         () -> {
                             if (!over) {
-                                setAhead(random.nextInt(3) > 0 && mayStep() ? errorYears : 0);
+                                setAhead(random.nextInt(victim.life() == null ? 0 : -1, 2));
                                 begin();
                             }
                         });
@@ -45,11 +42,6 @@ final class ClockSteps {
     void end() {
         over = true;
         setAhead(0);
-    }
-
-    private boolean mayStep() {
-        BrokerLife life = victim.life();
-        return errorYears > 0 || (life != null && life.hasReadAnotherClock());
     }
 
     private void setAhead(int years) {

@@ -298,7 +298,7 @@ final class SimulatedBroker {
         gone.end();
         life = null;
         if (machines.settings().hasClockSteps() && clock.millis() < clock.trueMillis()) {
-            clock.setError(0); // The next process has no reading of another clock; see ClockSteps.
+            clock.setError(0); // A process must not start with a slow clock; see ClockSteps.
         }
         machines.network().sleep(id, 0);
         machines.quorum().left(id);

@@ -118,6 +118,20 @@ final class TierMutants {
                         TierScenarios.CLOCK_BEHIND,
                         Mutant.NEVER),
                 new Mutant(
+                        "a broker without other clocks follows a step back",
+                        CORE + "clock/ClockAgreement.java",
+                        "return steadyMs > wallMs + TOLERANCE_MS ? steadyMs : wallMs;",
+                        "return wallMs;",
+                        TierScenarios.CLOCK_STEPS_BACK,
+                        2000),
+                new Mutant(
+                        "a segment keeps the append time of a slow clock",
+                        "server/storage/src/main/java/io/mlog/storage/segment/SegmentTimes.java",
+                        "lastAppendMs = laterMs;",
+                        "",
+                        TierScenarios.CLOCK_SWINGS,
+                        2000),
+                new Mutant(
                         "retention trusts the time of an upload",
                         TIERING + "write/ManifestDraft.java",
                         "TierPlan.ageFromMs(object.maxTimestampMs(), object.uploadedMs(), clock.millis())",

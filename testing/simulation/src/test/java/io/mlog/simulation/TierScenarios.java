@@ -33,7 +33,11 @@ final class TierScenarios {
     static final String SLOW_CLOCK = "an upload with a slow clock does not expire early";
     static final String CLOCK_AHEAD = "a leader whose clock is a year ahead expires nothing";
     static final String CLOCK_BEHIND = "a slow leader that knows one other clock loses no record";
+    static final String CLOCK_STEPS_BACK = "a leader that knows no other clock ignores a step back";
+    static final String CLOCK_SWINGS = "a slow clock does not age a segment with future timestamps";
     static final String WRONG_STORE = "a broker with a wrong store neither uploads nor deletes";
+
+    private static final long YEAR_MS = Duration.ofDays(365).toMillis();
 
     /** More objects than a manifest lists without a page. */
     private static final int PAGED_OBJECTS = 290;
@@ -63,6 +67,8 @@ final class TierScenarios {
         all.put(SLOW_CLOCK, TierScenarios::slowClock);
         all.put(CLOCK_AHEAD, TierScenarios::clockAhead);
         all.put(CLOCK_BEHIND, TierScenarios::clockBehind);
+        all.put(CLOCK_STEPS_BACK, TierScenarios::clockStepsBack);
+        all.put(CLOCK_SWINGS, TierScenarios::clockSwings);
         all.put(WRONG_STORE, TierScenarios::wrongStore);
         return all;
     }
@@ -216,6 +222,53 @@ final class TierScenarios {
     }
 
     private static void clockBehind() {
+        TierScene tier = leaderThatKnowsOneClock();
+
+        appendWithClockErrors(tier, -1);
+
+        tier.scene.run(2000);
+        tier.finish();
+    }
+
+    private static void clockSwings() {
+        TierScene tier = leaderThatKnowsOneClock();
+        tier.stopStore();
+
+        appendWithClockErrors(tier, 1, -1);
+
+        tier.scene.run(2000);
+        tier.finish();
+    }
+
+    /** The other brokers are offline when broker 1 first requests their clocks. */
+    private static void clockStepsBack() {
+        TierScene tier = new TierScene(TierSettings.PLAIN.withClockSteps());
+        Scene scene = tier.scene;
+        tier.awaitAdoption();
+        scene.crashAll(Crash.PROCESS);
+        scene.start(1);
+        scene.run(20);
+        tier.moveLeader(1);
+        scene.settle();
+        scene.knowsAll(1);
+        scene.run(20);
+
+        appendWithClockErrors(tier, -1);
+
+        scene.run(2000);
+        tier.finish();
+    }
+
+    /** Appends one record for each error of broker 1's clock, and then corrects the clock. */
+    private static void appendWithClockErrors(TierScene tier, int... years) {
+        for (int each : years) {
+            tier.scene.broker(1).clock().setError(each * YEAR_MS);
+            tier.append();
+        }
+        tier.scene.broker(1).clock().setError(0);
+    }
+
+    private static TierScene leaderThatKnowsOneClock() {
         TierScene tier = new TierScene(TierSettings.PLAIN.withClockSteps());
         Scene scene = tier.scene;
         tier.awaitAdoption();
@@ -227,13 +280,7 @@ final class TierScenarios {
         scene.prefer(1);
         scene.until("broker 1 leads", () -> scene.leads(1) >= 0);
         scene.until("broker 1 has read a clock", scene.broker(1).running()::hasReadAnotherClock);
-
-        scene.broker(1).clock().setError(-Duration.ofDays(365).toMillis());
-        tier.append();
-        scene.broker(1).clock().setError(0);
-
-        scene.run(2000);
-        tier.finish();
+        return tier;
     }
 
     private static void wrongStore() {
