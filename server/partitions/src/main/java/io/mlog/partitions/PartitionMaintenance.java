@@ -279,8 +279,9 @@ public final class PartitionMaintenance implements FlushTarget {
     public Optional<CompactionRun> compaction() {
         long nowMs = replica.nowMs();
         long deletionMs = replica.context().deletionClock().limit(nowMs);
+        long lagMs = replica.context().deletionClock().stampMs(nowMs) - deletionMs;
         Optional<CompactionConfig> how =
-                replica.settings().compaction().map(config -> delayed(config, nowMs - deletionMs));
+                replica.settings().compaction().map(config -> delayed(config, lagMs));
         replica.lock();
         try {
             return how.isPresent() && mayChangeLog()
@@ -301,8 +302,9 @@ public final class PartitionMaintenance implements FlushTarget {
     }
 
     /**
-     * A compaction counts new delete horizons from the time for deletions. If that time lags, they
-     * must lie later by as much, or the tombstones would expire as soon as it catches up.
+     * A compaction counts new delete horizons from the time for deletions. If that time lags, or
+     * the clock may be slow, they must lie later by as much, or the tombstones would expire as soon
+     * as it catches up.
      */
     private static CompactionConfig delayed(CompactionConfig config, long lagMs) {
         return new CompactionConfig(

@@ -177,14 +177,7 @@ final class DeletionTimeTest extends ThreeReplicas {
 
     @Test
     void aTombstoneStaysForItsWholeRetentionWhileTheConfirmedTimeLags() {
-        configure(Map.of("cleanup.policy", "compact", "delete.retention.ms", "60000"));
-        RecordBatchBuilder tombstone = new RecordBatchBuilder(1024, 1024);
-        tombstone.reset(Codec.NONE);
-        tombstone.append(77, ByteBuffer.allocate(1), null, List.of());
-        leader.produce(Acks.LEADER, tombstone.build());
-        leader.flush();
-        leader.partition.log().roll();
-        leader.partition.log().flush();
+        appendTombstone();
         leader.confirmedMs = 0;
         compact();
 
@@ -198,6 +191,33 @@ final class DeletionTimeTest extends ThreeReplicas {
         assertThat(leader.partition.maintenance().wantsCompaction()).isTrue();
         compact();
         assertThat(leader.log()).isEmpty();
+    }
+
+    @Test
+    void aTombstoneThatASlowClockHasCompactedStaysForItsRetentionAfterTheCorrection() {
+        appendTombstone();
+        leader.peerAheadMs = DAY_MS;
+        compact();
+
+        leader.peerAheadMs = 0;
+        time.pass(DAY_MS + 59_999);
+        compact();
+        assertThat(leader.log()).hasSize(1);
+
+        time.pass(1);
+        compact();
+        assertThat(leader.log()).isEmpty();
+    }
+
+    private void appendTombstone() {
+        configure(Map.of("cleanup.policy", "compact", "delete.retention.ms", "60000"));
+        RecordBatchBuilder tombstone = new RecordBatchBuilder(1024, 1024);
+        tombstone.reset(Codec.NONE);
+        tombstone.append(77, ByteBuffer.allocate(1), null, List.of());
+        leader.produce(Acks.LEADER, tombstone.build());
+        leader.flush();
+        leader.partition.log().roll();
+        leader.partition.log().flush();
     }
 
     private void configure(Map<String, String> configs) {

@@ -1,6 +1,7 @@
 package io.mlog.core.clock;
 
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the time for deletions by age, so that no single clock deletes anything. Immutable.
@@ -42,6 +43,9 @@ public final class ClockAgreement {
     /** For dating. A jump in either direction waits, so a fast clock's return is no step back. */
     private final Own steady;
 
+    /** Null until the broker has dated data by a clock that may be slow. */
+    private final @Nullable Slow slow;
+
     /** How the own clock compares with the evidence. */
     public sealed interface Status {
         /** The own clock is used. */
@@ -65,6 +69,9 @@ public final class ClockAgreement {
          */
         record Skewed(long aheadMs, boolean outvoted) implements Status {}
     }
+
+    /** The lowest offset that has dated data while it was in doubt, and when one last did. */
+    private record Slow(long offsetMs, long lastUsedMs) {}
 
     /** The own clock's accepted offset, and the offset that it has had since {@code sinceMs}. */
     private record Own(long acceptedMs, long latestMs, long sinceMs) {
@@ -93,18 +100,20 @@ public final class ClockAgreement {
         }
     }
 
-    private ClockAgreement(long[] peerOffsetsMs, int quorum, Own own, Own steady) {
+    private ClockAgreement(
+            long[] peerOffsetsMs, int quorum, Own own, Own steady, @Nullable Slow slow) {
         this.peerOffsetsMs = peerOffsetsMs;
         this.quorum = quorum;
         this.own = own;
         this.steady = steady;
+        this.slow = slow;
     }
 
     /** The state of a broker that has just started, and does not know its peers yet. */
     public static ClockAgreement start(long wallMs, long uptimeMs) {
         long offsetMs = wallMs - uptimeMs;
         Own own = new Own(offsetMs, offsetMs, uptimeMs);
-        return new ClockAgreement(new long[0], 2, own, own);
+        return new ClockAgreement(new long[0], 2, own, own, null);
     }
 
     /**
@@ -120,10 +129,22 @@ public final class ClockAgreement {
         // A broker that joins a single one and never responds must not pause its deletions.
         boolean alone = known == 1 && (silentPeers == 0 || isAlone());
         return new ClockAgreement(
-                offsetsMs.stream().mapToLong(Long::longValue).sorted().toArray(),
-                alone ? 1 : Math.max(2, Math.min(majority, known)),
-                own.next(wallMs - uptimeMs, uptimeMs),
-                steady.nextSteady(wallMs - uptimeMs, uptimeMs));
+                        offsetsMs.stream().mapToLong(Long::longValue).sorted().toArray(),
+                        alone ? 1 : Math.max(2, Math.min(majority, known)),
+                        own.next(wallMs - uptimeMs, uptimeMs),
+                        steady.nextSteady(wallMs - uptimeMs, uptimeMs),
+                        slow)
+                .notingSlow(wallMs, uptimeMs);
+    }
+
+    private ClockAgreement notingSlow(long wallMs, long uptimeMs) {
+        long datingMs = datingMs(wallMs, uptimeMs);
+        if (stampMs(wallMs, uptimeMs) <= datingMs + TOLERANCE_MS) {
+            return this;
+        }
+        long offsetMs =
+                Math.min(datingMs - uptimeMs, slow == null ? Long.MAX_VALUE : slow.offsetMs);
+        return new ClockAgreement(peerOffsetsMs, quorum, own, steady, new Slow(offsetMs, uptimeMs));
     }
 
     /** The time for deletions by age; 0 while it is unknown. */
@@ -133,6 +154,19 @@ public final class ClockAgreement {
         }
         long confirmedMs = uptimeMs + (isAlone() ? own.acceptedMs : reachedMs(wallMs - uptimeMs));
         return wallMs > confirmedMs + TOLERANCE_MS ? confirmedMs : wallMs;
+    }
+
+    /**
+     * The same for state that {@link #datingMs} has dated, and that is kept for {@code
+     * retentionMs}. If no majority decides, that state gets the time of a slow clock. The later
+     * clock is no alternative, because the coordinators' timeouts use the same time. So the state
+     * keeps aging by the slow clock after its correction, until the last of it has expired.
+     */
+    public long deletionMs(long wallMs, long uptimeMs, long retentionMs) {
+        long deletionMs = deletionMs(wallMs, uptimeMs);
+        return slow != null && uptimeMs - slow.lastUsedMs <= retentionMs
+                ? Math.min(deletionMs, uptimeMs + slow.offsetMs)
+                : deletionMs;
     }
 
     /**

@@ -17,6 +17,20 @@ public interface DeletionClock {
     long limit(long nowMs);
 
     /**
+     * The same for state that the broker dates by its own clock, and keeps for {@code retentionMs}.
+     * For that long after a clock was corrected that may have been slow, the time is still that of
+     * the slow clock.
+     */
+    default long limit(long nowMs, long retentionMs) {
+        return limit(nowMs);
+    }
+
+    /** How long this broker has run. It knows nothing about its clock before that. */
+    default long runningMs() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * The timestamp for records of a {@code LogAppendTime} topic, which is at least {@code nowMs}.
      * It is later if this broker's clock may be slow, so that the records do not expire early.
      */

@@ -146,7 +146,17 @@ public final class ProducerStates {
     private boolean isExpired(ProducerEntry entry, long nowMs) {
         return nowMs - entry.lastAppendMs > expirationMs
                 && !entry.isInTransaction()
-                && deletionClock.limit(nowMs) - entry.lastAppendMs > expirationMs;
+                && deletionMs(nowMs) - entry.lastAppendMs > expirationMs;
+    }
+
+    /**
+     * A slow clock may have dated the producers of a snapshot. So none expires before it has had
+     * the time to retry its last batch on this incarnation of the broker.
+     */
+    private long deletionMs(long nowMs) {
+        return deletionClock.runningMs() < Math.min(expirationMs, RETRY_WINDOW_MS)
+                ? 0
+                : deletionClock.limit(nowMs, expirationMs);
     }
 
     /** Judges a batch without sequences of its own, as the group coordinator writes them. */
@@ -383,7 +393,7 @@ public final class ProducerStates {
      * appends needs this call.
      */
     public void expire(long nowMs) {
-        producers.evictIdle(deletionClock.limit(nowMs) - expirationMs, 0);
+        producers.evictIdle(deletionMs(nowMs) - expirationMs, 0);
         if (size() > MOST_IDLE) {
             producers.evictIdle(nowMs - RETRY_WINDOW_MS, MOST_IDLE);
         }

@@ -208,7 +208,7 @@ public final class TransactionMachine {
     public List<Step.Write> expire(long nowMs, DeletionClock clock, int most) {
         List<Step.Write> tombstones = new ArrayList<>();
         table.visitIdle(
-                clock.limit(nowMs) - limits.idExpirationMs(),
+                clock.limit(nowMs, limits.idExpirationMs()) - limits.idExpirationMs(),
                 idle -> tombstones.size() < most && tombstones.add(bury(idle)));
         table.visitIdle(
                 nowMs - ProducerStates.RETRY_WINDOW_MS,

@@ -3,6 +3,7 @@ package io.mlog.core.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.producer.SequenceOutcome.Accept;
 import io.mlog.core.producer.SequenceOutcome.Duplicate;
 import io.mlog.core.producer.SequenceOutcome.Refuse;
@@ -10,6 +11,8 @@ import io.mlog.model.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProducerStatesTest {
     private static final long DAY_MS = 24 * 3600 * 1000;
@@ -43,6 +46,35 @@ class ProducerStatesTest {
 
         states.expireBy(_ -> 1001 + DAY_MS);
         assertThat(states.knows(PRODUCER, 9 * DAY_MS)).isFalse();
+    }
+
+    /** The producer wrote at 1000 by a slow clock, which is then nine days ahead of that. */
+    @ParameterizedTest
+    @CsvSource({"1000, 9999999, true", "777600000, 299999, true", "777600000, 300000, false"})
+    void aProducerSurvivesTheCorrectionOfASlowClockAndARestart(
+            long deletionMs, long runningMs, boolean known) {
+        append(0, 0, 1, 100);
+        states.expireBy(
+                new DeletionClock() {
+                    @Override
+                    public long limit(long nowMs) {
+                        return nowMs;
+                    }
+
+                    @Override
+                    public long limit(long nowMs, long retentionMs) {
+                        return deletionMs;
+                    }
+
+                    @Override
+                    public long runningMs() {
+                        return runningMs;
+                    }
+                });
+
+        states.expire(9 * DAY_MS);
+
+        assertThat(states.knows(PRODUCER, 9 * DAY_MS)).isEqualTo(known);
     }
 
     @Test

@@ -53,6 +53,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     private final BrokerClient client;
     private final InstantSource wall;
     private final Timer timer;
+    private final long startedMs;
     private final Map<Integer, Reading> readings = new HashMap<>();
 
     /** The incarnations of brokers that are too old to report their clocks. */
@@ -83,7 +84,8 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         this.client = client;
         this.wall = wall;
         this.timer = timer;
-        this.lastKnownMs = timer.nowMs();
+        this.startedMs = timer.nowMs();
+        this.lastKnownMs = startedMs;
         this.agreement = ClockAgreement.start(wall.millis(), lastKnownMs);
         decide();
     }
@@ -91,6 +93,16 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     @Override
     public long limit(long nowMs) {
         return Math.min(nowMs, agreement.deletionMs(wall.millis(), timer.nowMs()));
+    }
+
+    @Override
+    public long limit(long nowMs, long retentionMs) {
+        return Math.min(nowMs, agreement.deletionMs(wall.millis(), timer.nowMs(), retentionMs));
+    }
+
+    @Override
+    public long runningMs() {
+        return timer.nowMs() - startedMs;
     }
 
     @Override

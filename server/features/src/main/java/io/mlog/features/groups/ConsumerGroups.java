@@ -1,11 +1,13 @@
 package io.mlog.features.groups;
 
 import io.mlog.config.GroupConfig;
+import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.groups.GroupUsage;
 import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsClock;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.api.NoGroups;
 import io.mlog.groups.coordinator.KafkaGroups;
@@ -23,6 +25,7 @@ import io.mlog.services.TopicLoads;
 import io.mlog.services.TopicService;
 import io.mlog.services.Workers.OnFailure;
 import java.time.InstantSource;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -60,7 +63,7 @@ public final class ConsumerGroups implements Feature {
                                         shares.get(),
                                         broker.memory(),
                                         broker.clock(),
-                                        broker.clock()::limit),
+                                        new AgreedClock(broker.clock())),
                         broker.workers().coalescing("mlog-groups", OnFailure.STOP_BROKER),
                         broker.fatal());
         service =
@@ -181,5 +184,18 @@ public final class ConsumerGroups implements Feature {
     @Override
     public void close() {
         coordinator.close();
+    }
+
+    /** The module {@code groups} cannot import {@link DeletionClock}. */
+    private record AgreedClock(DeletionClock clock) implements OffsetsClock {
+        @Override
+        public long deletionMs(long nowMs, long retentionMs) {
+            return clock.limit(nowMs, retentionMs);
+        }
+
+        @Override
+        public OptionalLong laterMs() {
+            return clock.laterMs();
+        }
     }
 }

@@ -74,6 +74,36 @@ class ClusterClockTest {
     }
 
     @Test
+    void stateThatASlowClockHasDatedKeepsAgingByItForOneRetentionAfterTheCorrection() {
+        errorMs = -9 * DAY_MS;
+        ClusterClock clock = firstOf(2);
+        pass(clock, 1000);
+        pass(clock, 1000);
+        long datedMs = clock.millis();
+
+        errorMs = 0;
+        pass(clock, DAY_MS);
+        assertThat(clock.limit(clock.millis(), DAY_MS) - datedMs).isEqualTo(DAY_MS);
+        assertThat(deletionMs(clock)).isEqualTo(time.millis());
+
+        pass(clock, 1);
+        assertThat(clock.limit(clock.millis(), DAY_MS)).isEqualTo(time.millis());
+    }
+
+    @Test
+    void aSlowClockThatAMajorityHasOutvotedDelaysNothingAfterItsCorrection() {
+        ClusterClock clock = firstOf(3);
+        pass(clock, 1000);
+        errorMs = -9 * DAY_MS;
+        pass(clock, 1000);
+
+        errorMs = 0;
+        pass(clock, 1000);
+
+        assertThat(clock.limit(clock.millis(), DAY_MS)).isEqualTo(time.millis());
+    }
+
+    @Test
     void aSingleBrokerReportsAStepBackAndStampsWithoutIt() {
         ClusterClock clock = firstOf(1);
         assertThat(clock.laterMs()).isEmpty();

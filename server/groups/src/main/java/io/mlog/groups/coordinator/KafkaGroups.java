@@ -5,6 +5,7 @@ import io.mlog.groups.GroupCoordination;
 import io.mlog.groups.GroupTopics;
 import io.mlog.groups.GroupUsage;
 import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsClock;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.TopicCreation;
 import io.mlog.groups.api.ParsedRequest;
@@ -39,7 +40,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -81,7 +81,7 @@ public final class KafkaGroups implements GroupCoordination {
             ShareStorage storage,
             MemoryBudget budget,
             Time time,
-            LongUnaryOperator deletionTime,
+            OffsetsClock offsetsClock,
             Timer timer,
             Duration giveUp) {
         this.giveUp = giveUp;
@@ -104,7 +104,7 @@ public final class KafkaGroups implements GroupCoordination {
                         states,
                         lazy,
                         time,
-                        deletionTime,
+                        offsetsClock,
                         timer);
         GroupCoordinator service = coordinator.requests();
         GroupAdmission admission =
@@ -152,7 +152,6 @@ public final class KafkaGroups implements GroupCoordination {
      * coordinates no group before {@link #becomeLeader} is called.
      *
      * @param creation of what Kafka Streams applications need
-     * @param deletionTime turns the time of {@code clock} into the time by which offsets expire
      */
     public static GroupCoordination start(
             GroupsConfig config,
@@ -163,7 +162,7 @@ public final class KafkaGroups implements GroupCoordination {
             ShareStorage shares,
             MemoryBudget budget,
             InstantSource clock,
-            LongUnaryOperator deletionTime) {
+            OffsetsClock offsetsClock) {
         return new KafkaGroups(
                 config,
                 logs,
@@ -173,7 +172,7 @@ public final class KafkaGroups implements GroupCoordination {
                 shares,
                 budget,
                 new CoordinatorTime(clock),
-                deletionTime,
+                offsetsClock,
                 new SystemTimerReaper("group-timer", new SystemTimer("group")),
                 GIVE_UP);
     }

@@ -15,6 +15,9 @@ public interface CoordinatorRecords {
      */
     Optional<Runnable> replay(CoordinatorLoad load);
 
+    /** The coordinator is about to append the records, whose headers may still be changed. */
+    default void appending(MemoryRecords records) {}
+
     /** The coordinator has appended records to the state of that load. Must not block. */
     void appended(CoordinatorLoad load, MemoryRecords records);
 

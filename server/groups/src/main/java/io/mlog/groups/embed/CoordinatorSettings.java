@@ -1,9 +1,9 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsClock;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -23,14 +23,14 @@ final class CoordinatorSettings {
      * Kafka's coordinator dates and expires offsets by one clock, but reads the retention time for
      * each offset that it checks. So that time grows by the lag of the time for deletions.
      */
-    static GroupCoordinatorConfig of(
-            GroupsConfig config, Time time, LongUnaryOperator deletionTime) {
+    static GroupCoordinatorConfig of(GroupsConfig config, Time time, OffsetsClock offsetsClock) {
         return new GroupCoordinatorConfig(
                 new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, values(config))) {
             @Override
             public long offsetsRetentionMs() {
                 long nowMs = time.milliseconds();
-                return super.offsetsRetentionMs() + nowMs - deletionTime.applyAsLong(nowMs);
+                long retentionMs = super.offsetsRetentionMs();
+                return retentionMs + nowMs - offsetsClock.deletionMs(nowMs, retentionMs);
             }
         };
     }

@@ -4,6 +4,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.GroupTopics;
 import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsClock;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.services.TopicLoads;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
@@ -79,7 +79,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
             Persister shareStates,
             PartitionMetadataClient endOffsets,
             Time time,
-            LongUnaryOperator deletionTime,
+            OffsetsClock offsetsClock,
             Timer timer) {
         this.memory = memory;
         writeTimeoutMs = config.writeTimeoutMs();
@@ -91,12 +91,12 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                 new LogLoader(
                         logs,
                         loads,
-                        new GroupRecords(observer, memory),
+                        new GroupRecords(observer, memory, time, offsetsClock),
                         loaderThread,
                         (partition, epoch) -> requests().onElection(partition, epoch),
                         (partition, epoch) -> requests().onResignation(partition, epoch));
         deletion = new UnloadedDeletion(logs, loader, memory, time);
-        GroupCoordinatorConfig settings = CoordinatorSettings.of(config, time, deletionTime);
+        GroupCoordinatorConfig settings = CoordinatorSettings.of(config, time, offsetsClock);
         configs = new GroupConfigManager(settings, CoordinatorSettings.share());
         service =
                 new GroupCoordinatorService.Builder(NO_NODE_ID, settings)

@@ -1,18 +1,25 @@
 package io.mlog.groups.embed;
 
+import io.mlog.groups.OffsetsClock;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.PartitionLedger;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupRecords implements CoordinatorRecords {
     private final RecordObserver observer;
     private final GroupMemory memory;
+    private final Time time;
+    private final OffsetsClock clock;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
 
     private enum Pass {
@@ -34,9 +43,11 @@ final class GroupRecords implements CoordinatorRecords {
         SELECTED
     }
 
-    GroupRecords(RecordObserver observer, GroupMemory memory) {
+    GroupRecords(RecordObserver observer, GroupMemory memory, Time time, OffsetsClock clock) {
         this.observer = observer;
         this.memory = memory;
+        this.time = time;
+        this.clock = clock;
     }
 
     @Override
@@ -67,6 +78,19 @@ final class GroupRecords implements CoordinatorRecords {
     @Override
     public void unloaded(int partition, boolean loadFollows) {
         memory.leads(partition, loadFollows);
+    }
+
+    /**
+     * The records contain the time of a clock that may be slow, so their batch gets the later one.
+     */
+    @Override
+    public void appending(MemoryRecords records) {
+        OptionalLong laterMs = clock.laterMs();
+        if (laterMs.isPresent()) {
+            for (MutableRecordBatch batch : records.batches()) {
+                batch.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, laterMs.getAsLong());
+            }
+        }
     }
 
     @Override
@@ -160,6 +184,11 @@ final class GroupRecords implements CoordinatorRecords {
                 return;
             }
             deduplicate(decoded);
+            if (batch.timestampType() == TimestampType.LOG_APPEND_TIME && decoded.value() != null) {
+                redate(
+                        decoded.value().message(),
+                        Math.min(batch.maxTimestamp(), time.milliseconds()));
+            }
             if (pass != Pass.SELECTED) {
                 ledger.apply(
                         record.offset(),
@@ -179,6 +208,18 @@ final class GroupRecords implements CoordinatorRecords {
                 observer.staged(partition, batch.producerId(), decoded);
             } else {
                 observer.loaded(partition, record.timestamp(), decoded);
+            }
+        }
+
+        /**
+         * Offsets age from their commit or, in a classic group, from the time when it became empty.
+         */
+        private static void redate(ApiMessage value, long laterMs) {
+            if (value instanceof OffsetCommitValue offset) {
+                offset.setCommitTimestamp(Math.max(offset.commitTimestamp(), laterMs));
+            } else if (value instanceof GroupMetadataValue group
+                    && group.currentStateTimestamp() >= 0) {
+                group.setCurrentStateTimestamp(Math.max(group.currentStateTimestamp(), laterMs));
             }
         }
 

@@ -75,6 +75,7 @@ final class LogWriter implements PartitionWriter {
             MemoryRecords records,
             short transactionVersion) {
         CoordinatorLoad load = currentLoad(partition);
+        accounting.appending(records);
         long end;
         try {
             end =

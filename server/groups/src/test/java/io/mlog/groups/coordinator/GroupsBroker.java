@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.groups.GroupTopics;
 import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsClock;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +59,9 @@ final class GroupsBroker implements AutoCloseable {
     /** Offsets expire by no later time than this. */
     volatile long confirmedMs = Long.MAX_VALUE;
 
+    /** The time of another broker whose clock is ahead. */
+    volatile OptionalLong laterMs = OptionalLong.empty();
+
     /** A broker that leads nothing yet. */
     GroupsBroker(MemoryLogs logs, GroupsConfig config) {
         this(logs, config, new MemoryBudget(MemoryBudget.forHeap(256 << 20)));
@@ -75,7 +80,17 @@ final class GroupsBroker implements AutoCloseable {
                         shares,
                         budget,
                         time,
-                        nowMs -> Math.min(nowMs, confirmedMs),
+                        new OffsetsClock() {
+                            @Override
+                            public long deletionMs(long nowMs, long retentionMs) {
+                                return Math.min(nowMs, confirmedMs);
+                            }
+
+                            @Override
+                            public OptionalLong laterMs() {
+                                return laterMs;
+                            }
+                        },
                         time,
                         GIVE_UP);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.ReplayGroups;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,28 @@ class OffsetExpiryTest {
 
             ShareMember.until(() -> broker.committed(older, "orders", 0) < 0);
             assertThat(broker.committed(younger, "orders", 0)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void aLaterCoordinatorDatesTheCommitsOfASlowClockByTheOtherClock() {
+        String slow = "billing";
+        String old = GroupsBroker.groupOf(OffsetsTopic.partitionFor(slow));
+        long errorMs = TimeUnit.MINUTES.toMillis(5);
+        try (GroupsBroker broker = GroupsBroker.leading(ONE_MINUTE)) {
+            await(broker.commit(old, "orders", 0, 7));
+            broker.laterMs = OptionalLong.of(broker.time.milliseconds() + errorMs);
+            await(broker.commit(slow, "orders", 0, 7));
+            broker.resign(2);
+
+            broker.laterMs = OptionalLong.empty();
+            broker.time.advance(errorMs);
+            broker.confirmedMs = broker.time.milliseconds();
+            broker.lead(3);
+            broker.time.advance(TimeUnit.MINUTES.toMillis(11));
+
+            ShareMember.until(() -> broker.committed(old, "orders", 0) < 0);
+            assertThat(broker.committed(slow, "orders", 0)).isEqualTo(7);
         }
     }
 
