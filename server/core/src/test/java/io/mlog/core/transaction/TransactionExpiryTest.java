@@ -44,6 +44,26 @@ final class TransactionExpiryTest {
         assertThat(machine.expire(WEEK_MS, DeletionClock.UNCHECKED, 10)).hasSize(tombstones);
     }
 
+    @Test
+    void anIdAgesByTheTimeForStateWithItsRetention() {
+        TransactionMachine machine = Coordinator.in(TransactionState.EMPTY, 5).machine;
+        DeletionClock corrected =
+                new DeletionClock() {
+                    @Override
+                    public long limit(long nowMs) {
+                        return nowMs;
+                    }
+
+                    @Override
+                    public long limit(long nowMs, long retentionMs) {
+                        return nowMs - retentionMs;
+                    }
+                };
+
+        assertThat(machine.expire(2 * WEEK_MS - 1, corrected, 10)).isEmpty();
+        assertThat(machine.expire(2 * WEEK_MS, corrected, 10)).hasSize(1);
+    }
+
     /** KAFKA-14880. */
     @Test
     void anIdWhoseFirstRecordFailedLeavesNothingBehind() {

@@ -104,6 +104,17 @@ class ClusterClockTest {
     }
 
     @Test
+    void theRunningTimeCountsFromTheStartAndIgnoresAJumpOfTheClock() {
+        ClusterClock clock = firstOf(1);
+        long before = clock.runningMs();
+        errorMs = 9 * DAY_MS;
+        pass(clock, 1000);
+
+        assertThat(before).isZero();
+        assertThat(clock.runningMs()).isEqualTo(1000);
+    }
+
+    @Test
     void aSingleBrokerReportsAStepBackAndStampsWithoutIt() {
         ClusterClock clock = firstOf(1);
         assertThat(clock.laterMs()).isEmpty();
