@@ -506,6 +506,11 @@ public final class AdminClient implements AutoCloseable {
         return new Records(caller);
     }
 
+    /** Returns access to deleted topics, which can be undeleted or discarded. */
+    public DeletedTopics deletedTopics() {
+        return new DeletedTopics(caller);
+    }
+
     /** Returns access to the links that copy topics from other clusters. */
     public Links links() {
         return new Links(caller);

@@ -64,6 +64,7 @@ import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.FenceTopics;
@@ -76,6 +77,7 @@ import io.mlog.protocol.GroupHeartbeat;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ListAcls;
+import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.ListGroupLags;
 import io.mlog.protocol.ListGroups;
@@ -105,6 +107,7 @@ import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.protocol.StartBalance;
 import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SyncUploads;
+import io.mlog.protocol.UndeleteTopic;
 import io.mlog.protocol.UnfenceTopics;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.Caller;
@@ -163,6 +166,13 @@ final class RpcAccess {
             case DescribeTopic.Request r -> caller.require(DESCRIBE, TOPIC, r.topic());
             case CreateTopic.Request r -> caller.requireClusterOrTopic(CREATE, r.topic());
             case DeleteTopic.Request r -> caller.requireClusterOrTopic(DELETE, r.topic());
+            // The service checks CREATE on a name that it chooses.
+            case UndeleteTopic.Request r -> {
+                caller.require(READ, TOPIC, r.topic());
+                r.newName().ifPresent(name -> caller.requireClusterOrTopic(CREATE, name));
+            }
+            case DiscardDeletedTopics.Request r ->
+                    r.entries().forEach(each -> caller.requireClusterOrTopic(DELETE, each.topic()));
             case DeleteRecords.Request r -> caller.require(DELETE, TOPIC, r.topic());
             case AlterTopic.Request r -> {
                 r.partitions().ifPresent(_ -> caller.require(ALTER, TOPIC, r.topic()));
@@ -270,6 +280,7 @@ final class RpcAccess {
                     caller.requireCluster(ALTER);
             // Their handlers leave out what the caller may not see.
             case ListTopics.Request _,
+                    ListDeletedTopics.Request _,
                     ListResources.Request _,
                     DescribeLoad.Request _,
                     DescribeHistory.Request _,

@@ -1,0 +1,64 @@
+package io.mlog.protocol;
+
+import io.mlog.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Turns an entry of ListDeletedTopics into a topic again. Send a dry run first, to learn whether
+ * records are missing. Any broker responds, and repeating the request changes nothing.
+ */
+public final class UndeleteTopic {
+    private UndeleteTopic() {}
+
+    /**
+     * The request.
+     *
+     * @param topic the former name
+     * @param topicId the entry; required if several entries have that name
+     * @param newName by default, the former name for a deleted topic whose name is free, and
+     *     otherwise a free name such as {@code orders-undeleted}
+     * @param acceptedWarnings the {@code warnings} of a dry run. Any other warning rejects the
+     *     request with POLICY_VIOLATION.
+     */
+    public record Request(
+            String topic,
+            Optional<TopicId> topicId,
+            Optional<String> newName,
+            @OmitDefault List<String> acceptedWarnings,
+            @OmitDefault boolean dryRun)
+            implements RpcRequest<Response> {
+        public Request {
+            acceptedWarnings = List.copyOf(acceptedWarnings);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The plan or its result.
+     *
+     * @param topic the former name
+     * @param done whether the topic exists now, through this request or an earlier one
+     * @param warnings the committed records that do not come back or may not, and other risks, as
+     *     sentences
+     * @param waitingFor what the partitions without a leader wait for, as sentences
+     */
+    public record Response(
+            String topic,
+            TopicId topicId,
+            String newName,
+            int partitions,
+            boolean done,
+            @OmitDefault List<String> warnings,
+            @OmitDefault List<String> waitingFor)
+            implements RpcResponse {
+        public Response {
+            warnings = List.copyOf(warnings);
+            waitingFor = List.copyOf(waitingFor);
+        }
+    }
+}
