@@ -1,0 +1,127 @@
+package io.mlog.cli.topic;
+
+import io.mlog.cli.terminal.Confirmation;
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.client.AdminClient;
+import io.mlog.client.DeletedTopics;
+import io.mlog.model.Plural;
+import io.mlog.protocol.UndeleteTopic;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Turns kept data into a topic again. */
+@Command(
+        name = "undelete",
+        description = {
+            "Bring back a deleted topic, or other data that 'mlog topic deleted' lists.",
+            "If committed records are or may be missing, the command says so and asks first. It"
+                    + " then waits for the partitions' leaders, and exits with 1 if one is missing"
+                    + " after --timeout. You can repeat the command."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog topic undelete orders",
+            "  mlog topic undelete orders --as orders-old --dry-run"
+        })
+final class UndeleteTopicCommand implements Callable<Integer> {
+    private static final Duration LEADER_WAIT = Duration.ofSeconds(30);
+    private static final long POLL_MS = 100;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+    @Mixin private Confirmation confirmation = new Confirmation();
+    @Mixin private TopicOption topic = new TopicOption();
+    @Mixin private EntryIdOption entry = new EntryIdOption();
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description =
+                    "Name of the undeleted topic. Default: the former name for a deleted topic"
+                            + " whose name is free, and otherwise a name such as orders-undeleted.")
+    private Optional<String> newName = Optional.empty();
+
+    @Option(names = "--dry-run", description = "Show what would come back, but change nothing.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String name = topic.name();
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            UndeleteTopic.Response plan =
+                    admin.deletedTopics().planUndelete(name, entry.id(), newName);
+            plan.warnings().forEach(warning -> say("Warning: " + warning));
+            if (dryRun) {
+                tell(plan.done() ? "already undeleted" : "would undelete", plan);
+                return 0;
+            }
+            if (!plan.warnings().isEmpty() && !confirmation.ask(connect, admin)) {
+                return 1;
+            }
+            UndeleteTopic.Response result = undelete(admin.deletedTopics(), plan);
+            tell(plan.done() ? "already undeleted" : "undeleted", result);
+            result.waitingFor().forEach(this::say);
+            return result.waitingFor().isEmpty() ? 0 : 1;
+        }
+    }
+
+    private UndeleteTopic.Response undelete(DeletedTopics deleted, UndeleteTopic.Response plan)
+            throws InterruptedException {
+        UndeleteTopic.Response result = plan.done() ? plan : deleted.undelete(plan);
+        long deadline = System.nanoTime() + connect.timeout().orElse(LEADER_WAIT).toNanos();
+        while (!result.waitingFor().isEmpty() && System.nanoTime() - deadline < 0) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+            // Only a dry run, so that a topic that was deleted again meanwhile stays deleted.
+            result =
+                    deleted.planUndelete(
+                            plan.topic(), Optional.of(plan.topicId()), Optional.empty());
+        }
+        return new UndeleteTopic.Response(
+                result.topic(),
+                result.topicId(),
+                result.newName(),
+                result.partitions(),
+                result.done(),
+                plan.warnings(),
+                result.waitingFor());
+    }
+
+    private void tell(String verb, UndeleteTopic.Response result) {
+        String as = result.newName().equals(result.topic()) ? "" : " as " + result.newName();
+        String size = dryRun ? " with " + Plural.of(result.partitions(), "partition") : "";
+        output.tell(
+                verb + " " + result.topic() + as + size,
+                "topic",
+                result.topic(),
+                "topicId",
+                result.topicId(),
+                "newName",
+                result.newName(),
+                "partitions",
+                result.partitions(),
+                "done",
+                result.done(),
+                "warnings",
+                result.warnings(),
+                "waitingFor",
+                result.waitingFor());
+    }
+
+    private void say(String sentence) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(Printable.of(sentence));
+        err.flush();
+    }
+}
