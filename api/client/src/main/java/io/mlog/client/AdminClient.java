@@ -51,6 +51,7 @@ import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
+import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.ReleaseClaim;
@@ -439,6 +440,17 @@ public final class AdminClient implements AutoCloseable {
     public List<AlterResources.Failure> alterResources(AlterResources.Request request) {
         // A read would be repeated after a second, which a validation can exceed.
         return change(request).failures();
+    }
+
+    /**
+     * Estimates which records these changes would delete, and whether that can be undone. It
+     * changes nothing. Brokers of version 0.3.0 compute no preview.
+     *
+     * @throws io.mlog.model.MlogException POLICY_VIOLATION if {@code deletion.protection} would
+     *     reject a change
+     */
+    public ChangePreview previewChanges(PreviewChanges.Request request) {
+        return ChangePreview.of(caller, request);
     }
 
     /** The users that have a password. */

@@ -91,6 +91,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 ListQuotas.Request,
                 ListReassignments.Request,
                 ListResources.Request,
+                PreviewChanges.Request,
                 ListTopics.Request,
                 ListTransactions.Request,
                 ListUsers.Request,

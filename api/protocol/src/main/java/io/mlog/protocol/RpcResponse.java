@@ -87,6 +87,7 @@ public sealed interface RpcResponse extends Message
                 ListQuotas.Response,
                 ListReassignments.Response,
                 ListResources.Response,
+                PreviewChanges.Response,
                 ListTopics.Response,
                 ListTransactions.Response,
                 ListUsers.Response,

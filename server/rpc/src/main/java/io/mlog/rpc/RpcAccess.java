@@ -88,6 +88,7 @@ import io.mlog.protocol.ListResources;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ListTransactions;
 import io.mlog.protocol.ListUsers;
+import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ReadReplica;
@@ -282,6 +283,7 @@ final class RpcAccess {
             case ListTopics.Request _,
                     ListDeletedTopics.Request _,
                     ListResources.Request _,
+                    PreviewChanges.Request _,
                     DescribeLoad.Request _,
                     DescribeHistory.Request _,
                     DescribeLag.Request _,

@@ -182,6 +182,7 @@ final class Needs {
                     row("ListTopics DescribeLoad DescribeLag DescribeHistory", "DESCRIBE TOPIC")
                             .listing(),
                     row("ListResources", "DESCRIBE_CONFIGS TOPIC").listing(),
+                    row("PreviewChanges", "DESCRIBE TOPIC").listing(),
                     row("AlterResources", "CREATE TOPIC").as("with CREATE_TOPIC"),
                     row("CreateTopic", "CREATE TOPIC"),
                     row("DeleteTopic DeleteRecords", "DELETE TOPIC"),
