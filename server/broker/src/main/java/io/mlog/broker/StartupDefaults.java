@@ -5,6 +5,7 @@ import io.mlog.config.LiveConfig;
 import io.mlog.config.NewVariable;
 import io.mlog.config.Setting;
 import io.mlog.config.SettingValues;
+import io.mlog.config.Settings;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand.DeclareDefaults;
 import io.mlog.core.metadata.image.ClusterDefaults;
@@ -17,6 +18,7 @@ import io.mlog.services.FindingReport;
 import io.mlog.services.Retry;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,18 +34,30 @@ import org.slf4j.LoggerFactory;
  */
 final class StartupDefaults implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(StartupDefaults.class);
-    private static final Retry RETRY = Retry.every(200);
+    private static final long RETRY_MS = 200;
+    private static final Retry RETRY = Retry.every(RETRY_MS);
 
     private final FeatureContext broker;
     private final LiveConfig live;
     private final Map<String, String> values;
+    private final Map<String, String> withRetention;
     private CompletableFuture<?> declaration = CompletableFuture.completedFuture(true);
     private volatile boolean waitsForUpgrade;
+
+    /** The metadata version of the last declaration; no image is above it before the first. */
+    private volatile int level = Integer.MAX_VALUE;
 
     StartupDefaults(FeatureContext broker, LiveConfig live) {
         this.broker = broker;
         this.live = live;
         this.values = live.started().settings().stored();
+        this.withRetention = new HashMap<>(values);
+        for (Setting<Long> setting : List.of(Settings.RETENTION_MS, Settings.RETENTION_BYTES)) {
+            long limit = live.started().settings().of(setting);
+            if (limit >= 0) {
+                withRetention.put(setting.name(), Long.toString(limit));
+            }
+        }
     }
 
     /** Completes when the metadata has this broker's values, or at once if it is too old. */
@@ -51,10 +65,15 @@ final class StartupDefaults implements Feature {
         MetadataImage image = broker.log().image();
         int id = broker.self().brokerId();
         waitsForUpgrade = image.level() < MetadataLevel.CLUSTER_DEFAULTS;
+        Map<String, String> wanted =
+                image.level() < MetadataLevel.KEPT_TOPICS ? values : withRetention;
+        if (declaration.isDone()) {
+            level = image.level();
+        }
         if (!waitsForUpgrade
                 && declaration.isDone()
-                && !image.defaults().declaredBy(id).equals(values)) {
-            var command = new DeclareDefaults(id, broker.self().bootEpoch(), values);
+                && !image.defaults().declaredBy(id).equals(wanted)) {
+            var command = new DeclareDefaults(id, broker.self().bootEpoch(), wanted);
             declaration =
                     RETRY.run(
                             broker.timer(),
@@ -69,13 +88,16 @@ final class StartupDefaults implements Feature {
 
     @Override
     public void published(MetadataImage image) {
-        if (waitsForUpgrade && image.level() >= MetadataLevel.CLUSTER_DEFAULTS) {
-            broker.timer()
-                    .after(
-                            0,
-                            () -> {
-                                var _ = declare();
-                            });
+        if (image.level() > level) {
+            broker.timer().after(0, this::declareAgain);
+        }
+    }
+
+    private synchronized void declareAgain() {
+        if (!declaration.isDone()) {
+            broker.timer().after(RETRY_MS, this::declareAgain);
+        } else if (broker.log().image().level() > level) {
+            var _ = declare();
         }
     }
 
@@ -147,6 +169,7 @@ final class StartupDefaults implements Feature {
     @Override
     public synchronized void close() {
         waitsForUpgrade = false;
+        level = Integer.MAX_VALUE;
         declaration.cancel(false);
     }
 }

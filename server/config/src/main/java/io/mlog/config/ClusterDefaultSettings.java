@@ -6,6 +6,7 @@ import static io.mlog.config.SettingForms.number;
 
 import io.mlog.config.Setting.Trait;
 import io.mlog.core.metadata.image.ClusterDefaults;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.TopicConfig;
 import io.mlog.core.metadata.image.TopicConfig.Values;
@@ -37,6 +38,17 @@ public final class ClusterDefaultSettings {
                             ClusterDefaults.DELETE_TOPIC_ENABLE,
                             true,
                             "Whether topics can be deleted."),
+                    SHARED);
+
+    public static final Setting<Long> UNDELETE_WINDOW_MS =
+            stored(
+                    number(
+                            KeptImage.WINDOW,
+                            KeptImage.DEFAULT_WINDOW_MS,
+                            0,
+                            365 * KeptImage.DEFAULT_WINDOW_MS,
+                            "ms",
+                            "How long a deleted topic, and the records that a shortened retention has removed, can be undeleted. 0 makes deletions final, and discards what is kept."),
                     SHARED);
 
     static final List<Derived> DERIVED =
@@ -72,7 +84,10 @@ public final class ClusterDefaultSettings {
 
     static final List<Setting<?>> ALL =
             Stream.<Setting<?>>concat(
-                            Stream.of(DEFAULT_REPLICATION_FACTOR, DELETE_TOPIC_ENABLE),
+                            Stream.of(
+                                    DEFAULT_REPLICATION_FACTOR,
+                                    DELETE_TOPIC_ENABLE,
+                                    UNDELETE_WINDOW_MS),
                             DERIVED.stream().map(Derived::setting))
                     .toList();
 

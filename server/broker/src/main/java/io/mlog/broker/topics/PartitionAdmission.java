@@ -123,6 +123,7 @@ public final class PartitionAdmission implements CommandAdmission {
                     MetadataCommand.MovePartitions _ ->
                     "the reassignment";
             case MetadataCommand.Restore _ -> "the restored topics";
+            case MetadataCommand.ChangeKept _ -> "the undeleted topic";
             case MetadataCommand.ChangeAccess _ -> "the change of users, ACLs or quotas";
             case MetadataCommand.ChangeLink _ -> "the link or what it copies";
             default -> "the config change";

@@ -90,6 +90,7 @@ final class BrokerDecider {
         }
         List<MetadataRecord> records =
                 new ArrayList<>(DefaultsDecider.unregister(image, broker.id()));
+        records.addAll(KeptDecider.unregister(image, broker.id()));
         records.add(new BrokerUnregistered(broker.id()));
         return Decision.accept(records);
     }

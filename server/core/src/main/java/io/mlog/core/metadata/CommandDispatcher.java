@@ -1,9 +1,13 @@
 package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,6 +18,27 @@ final class CommandDispatcher {
     private CommandDispatcher() {}
 
     static Decision decide(MetadataImage image, MetadataCommand command) {
+        Decision decision = dispatch(image, command);
+        if (image.level() < MetadataLevel.KEPT_TOPICS
+                || !changesConfigs(image, command)
+                || !(decision instanceof Decision.Accepted(var records, var outcome))) {
+            return decision;
+        }
+        List<MetadataRecord> all = new ArrayList<>(records);
+        all.addAll(KeptDecider.shortenings(image, ImageReplay.replay(image, records)));
+        return new Decision.Accepted(all, outcome);
+    }
+
+    private static boolean changesConfigs(MetadataImage image, MetadataCommand command) {
+        return command instanceof MetadataCommand.SetTopicConfigs
+                || command instanceof MetadataCommand.ReplaceTopicConfigs
+                || command instanceof MetadataCommand.SetConfigs
+                || command instanceof MetadataCommand.ChangeLink
+                || (command instanceof MetadataCommand.DeclareDefaults declaration
+                        && !DefaultsDecider.isFirstOfRetention(image, declaration));
+    }
+
+    private static Decision dispatch(MetadataImage image, MetadataCommand command) {
         return Decision.of(() ->
                 switch (command) {
                     case MetadataCommand.CreateCluster c -> BrokerDecider.found(image, c);
@@ -58,6 +83,7 @@ final class CommandDispatcher {
                     case MetadataCommand.CommitRemote c -> RemoteDecider.commit(image, c);
                     case MetadataCommand.Restore c -> RestoreDecider.restore(image, c);
                     case MetadataCommand.ChangeLink c -> LinkDecider.change(image, c);
+                    case MetadataCommand.ChangeKept c -> KeptDecider.change(image, c.step());
                     case MetadataCommand.CompareImage c -> Decision.accept(List.of());
                     case MetadataCommand.Retired c ->
                             throw new MlogException(

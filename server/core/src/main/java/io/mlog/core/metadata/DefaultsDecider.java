@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
+import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.InternalTopics;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 /** Decides the {@link ClusterDefaults}, and what a change of them does to topics. */
 final class DefaultsDecider {
     private static final String DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+    private static final String UNDECLARED = "unknown";
 
     private DefaultsDecider() {}
 
@@ -32,6 +34,29 @@ final class DefaultsDecider {
             command.values().forEach(agreed::putIfAbsent);
         }
         return Decision.accept(agree(image, declared, agreed));
+    }
+
+    /** Marks the startup retention of each broker as unknown, until the broker has declared it. */
+    static List<MetadataRecord> raise(MetadataImage image, int level) {
+        if (image.level() >= MetadataLevel.KEPT_TOPICS || level < MetadataLevel.KEPT_TOPICS) {
+            return List.of();
+        }
+        Map<Integer, Map<String, String>> declared = declaredByEach(image);
+        declared.replaceAll((_, values) -> {
+            Map<String, String> marked = new HashMap<>(values);
+            RetentionPolicy.SETTINGS.forEach(setting -> marked.put(setting, UNDECLARED));
+            return Map.copyOf(marked);
+        });
+        ClusterDefaults before = image.defaults();
+        return List.of(
+                new MetadataRecord.DefaultsChanged(
+                        new ClusterDefaults(before.sinceBootstrap(), declared, before.agreed())));
+    }
+
+    /** Whether the command only reveals the retention that the broker had before the upgrade. */
+    static boolean isFirstOfRetention(MetadataImage image, DeclareDefaults command) {
+        Map<String, String> before = image.defaults().declaredBy(command.brokerId());
+        return RetentionPolicy.SETTINGS.stream().map(before::get).anyMatch(UNDECLARED::equals);
     }
 
     /** The remaining brokers may agree on values that the removed broker did not have. */
@@ -90,6 +115,7 @@ final class DefaultsDecider {
         Map<String, String> common = new HashMap<>(all.stream().findAny().orElse(Map.of()));
         all.forEach(each -> common.entrySet().retainAll(each.entrySet()));
         agreed.putAll(common);
+        agreed.keySet().removeAll(RetentionPolicy.SETTINGS);
         all.removeIf(Map::isEmpty);
         var after = new ClusterDefaults(image.defaults().sinceBootstrap(), declared, agreed);
         return after.equals(image.defaults())

@@ -41,6 +41,7 @@ final class LevelDecider {
                 });
         List<MetadataRecord> records = new ArrayList<>(List.of(new LevelRaised(command.level())));
         records.addAll(BacklogDecider.raise(image, command.level()));
+        records.addAll(DefaultsDecider.raise(image, command.level()));
         return Decision.accept(records);
     }
 

@@ -12,7 +12,6 @@ import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.PartitionCreated;
 import io.mlog.core.metadata.image.MetadataRecord.TopicCreated;
-import io.mlog.core.metadata.image.MetadataRecord.TopicDeleted;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
@@ -48,11 +47,7 @@ final class TopicDecider {
         String name = TopicName.check(command.name());
         image.topic(name).ifPresent(TopicDecider::refuseExisting);
         TopicId id = command.topicId();
-        if (id.equals(TopicId.ZERO) || image.topicNames().containsKey(id)) {
-            throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
-                    "topic id %s is reserved or already in use".formatted(id));
-        }
+        requireUnusedId(image, id);
         List<List<Integer>> replicas = replicasOf(image, command);
         Map<String, String> writable = writable(image, name, command.configs(), replicas);
         Map<String, String> configs =
@@ -62,6 +57,17 @@ final class TopicDecider {
         records.addAll(MinIsrDecider.mark(image, name, command.configs(), writable));
         addPartitionRecords(image, name, 0, replicas, !command.assignments().isEmpty(), records);
         return records;
+    }
+
+    static void requireUnusedId(MetadataImage image, TopicId id) {
+        if (id.equals(TopicId.ZERO)
+                || image.topicNames().containsKey(id)
+                || image.kept().topics().containsKey(id)
+                || image.kept().discarded().containsKey(id)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "topic id %s is reserved or already in use".formatted(id));
+        }
     }
 
     /**
@@ -114,8 +120,7 @@ final class TopicDecider {
         }
         LinkedTopicDecider.requireNoSwitch(image, topic, "topic '%s'".formatted(topic.name()));
         return new Decision.Accepted(
-                List.of(new TopicDeleted(topic.name(), topic.id())),
-                after -> new Outcome.Topic(topic));
+                KeptDecider.deletion(image, topic), after -> new Outcome.Topic(topic));
     }
 
     static Decision addPartitions(MetadataImage image, CreatePartitions command) {
@@ -188,7 +193,7 @@ final class TopicDecider {
         return Long.hashCode(id.leastSignificantBits());
     }
 
-    private static void checkPartitionCount(MetadataImage image, int ofTopic, int added) {
+    static void checkPartitionCount(MetadataImage image, int ofTopic, int added) {
         if (ofTopic < 1 || ofTopic > MetadataLimits.PARTITIONS_OF_TOPIC) {
             throw new MlogException(
                     ErrorCode.INVALID_PARTITIONS,
@@ -232,7 +237,7 @@ final class TopicDecider {
         }
     }
 
-    private static void refuseExisting(TopicImage topic) {
+    static void refuseExisting(TopicImage topic) {
         throw new MlogException(
                 ErrorCode.TOPIC_ALREADY_EXISTS,
                 "topic '%s' already exists, with %s and id %s"

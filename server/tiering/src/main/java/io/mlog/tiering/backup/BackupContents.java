@@ -72,7 +72,8 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 image.loweredMinIsr(),
                 image.missedOffsets(),
                 image.defaults(),
-                withoutSecrets(image.links()));
+                withoutSecrets(image.links()),
+                image.kept());
     }
 
     /** A restore reads the links and the fences only for its warnings. */

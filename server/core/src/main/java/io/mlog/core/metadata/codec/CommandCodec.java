@@ -62,6 +62,7 @@ public final class CommandCodec {
     private static final int DECLARE_DEFAULTS = 51;
     private static final int CHANGE_LINK = 52;
     private static final int ALLOCATE_OWN_PRODUCER_IDS = 53;
+    private static final int CHANGE_KEPT = 54;
     private static final int SET_MISSED_OFFSETS = 50;
     private static final int SET_STORED_SCHEMA_IDS = 47;
 
@@ -164,6 +165,10 @@ public final class CommandCodec {
             case MetadataCommand.ChangeLink c -> {
                 out.putByte(CHANGE_LINK);
                 out.putList(c.steps(), step -> LinkStepFields.put(step, out));
+            }
+            case MetadataCommand.ChangeKept c -> {
+                out.putByte(CHANGE_KEPT);
+                KeptFields.put(c.step(), out);
             }
             case MetadataCommand.DeclareDefaults c -> {
                 out.putByte(DECLARE_DEFAULTS);
@@ -309,6 +314,7 @@ public final class CommandCodec {
                     case CHANGE_LINK ->
                             new MetadataCommand.ChangeLink(
                                     in.takeList(Integer.BYTES, () -> LinkStepFields.take(in)));
+                    case CHANGE_KEPT -> new MetadataCommand.ChangeKept(KeptFields.takeStep(in));
                     case DECLARE_DEFAULTS ->
                             new MetadataCommand.DeclareDefaults(
                                     in.takeInt(), in.takeLong(), in.takeTexts());

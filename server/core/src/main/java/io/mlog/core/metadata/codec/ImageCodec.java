@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.BalanceImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.metadata.image.MetadataFormatException;
@@ -50,7 +51,8 @@ import java.util.zip.CRC32C;
  * says whether it is leaving.
  *
  * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs, and a broker has one
- * more byte that says whether it is lost. The {@link LinkFields} come last.
+ * more byte that says whether it is lost. The {@link LinkFields} come next, and from level 12
+ * on the {@link KeptFields}.
  *
  * <p>Earlier builds kept the offsets that groups had committed here; they are read and dropped.
  */
@@ -174,6 +176,9 @@ public final class ImageCodec {
         if (image.level() >= MetadataLevel.LINKS) {
             LinkFields.put(image.links(), out);
         }
+        if (image.level() >= MetadataLevel.KEPT_TOPICS) {
+            KeptFields.put(image.kept(), out);
+        }
         return out.bytes();
     }
 
@@ -221,6 +226,8 @@ public final class ImageCodec {
                 safeguards ? SafeguardFields.takeDefaults(in) : ClusterDefaults.NONE;
         LinksImage links =
                 level >= MetadataLevel.LINKS ? LinkFields.takeImage(in) : LinksImage.EMPTY;
+        KeptImage kept =
+                level >= MetadataLevel.KEPT_TOPICS ? KeptFields.takeImage(in) : KeptImage.EMPTY;
         in.end();
         ClusterDefaults.InEffect inEffect = defaults.inEffect(level, configs);
         return new MetadataImage(
@@ -241,7 +248,8 @@ public final class ImageCodec {
                 loweredMinIsr,
                 missedOffsets,
                 defaults,
-                links);
+                links,
+                kept);
     }
 
     private static <T, K, V> Map<K, V> unique(

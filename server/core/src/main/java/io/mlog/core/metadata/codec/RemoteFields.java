@@ -30,7 +30,7 @@ final class RemoteFields {
     private static final long GAPS = -1;
 
     private static final int LEAST_TOPIC_BYTES = 2 * Long.BYTES + Integer.BYTES;
-    private static final Comparator<TopicId> BY_BITS =
+    static final Comparator<TopicId> BY_BITS =
             Comparator.comparingLong(TopicId::mostSignificantBits)
                     .thenComparingLong(TopicId::leastSignificantBits);
 

@@ -33,6 +33,8 @@ public interface CommandAdmission {
                 || command instanceof MetadataCommand.ReplaceTopicConfigs
                 || command instanceof MetadataCommand.SetConfigs
                 || command instanceof MetadataCommand.ChangeAccess
+                || (command instanceof MetadataCommand.ChangeKept(KeptStep step)
+                        && (step instanceof KeptStep.Undelete || step instanceof KeptStep.Adopt))
                 || (command instanceof MetadataCommand.ChangeLink change
                         && change.steps().stream().anyMatch(CommandAdmission::isOptional));
     }

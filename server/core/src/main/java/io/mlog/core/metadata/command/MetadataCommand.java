@@ -377,6 +377,9 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** Changes what is kept of deleted records. From {@link MetadataLevel} 12 on. */
+    record ChangeKept(KeptStep step) implements MetadataCommand {}
+
     /**
      * Applies steps of cluster links in their order, all of them or none. From {@link
      * MetadataLevel} 11 on.

@@ -15,6 +15,9 @@ import java.util.Set;
  * brokers have declared the same. So one misconfigured broker cannot change what is committed,
  * elected or deleted. A dynamic value for all brokers overrides the agreed one.
  *
+ * <p>From metadata version 12 on, brokers also declare the {@link RetentionPolicy#SETTINGS}. These
+ * are never agreed: each broker applies its own value.
+ *
  * @param sinceBootstrap whether the cluster was bootstrapped with metadata version 11 or later
  * @param declared by broker ID; a broker without values is absent
  */

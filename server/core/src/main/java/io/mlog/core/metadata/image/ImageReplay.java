@@ -45,6 +45,7 @@ public final class ImageReplay {
     private BalanceImage balance;
     private final RemoteDraft remote;
     private final LinksDraft links;
+    private final KeptDraft kept;
     private final CopyOnWriteMap<ConfigOwner, Map<String, String>> configs;
     private final Map<String, TopicDraft> drafts = new HashMap<>();
 
@@ -63,6 +64,7 @@ public final class ImageReplay {
         balance = before.balance();
         remote = new RemoteDraft(before.remote());
         links = new LinksDraft(before.links());
+        kept = new KeptDraft(before.kept());
         configs = new CopyOnWriteMap<>(before.configs());
     }
 
@@ -125,7 +127,11 @@ public final class ImageReplay {
                 loweredMinIsr.remove(deleted.name());
                 changedNames.put(deleted.id(), null);
                 remote.remove(deleted.id());
+                kept.topicDeleted(deleted.id());
             }
+            case MetadataRecord.KeptChanged changed -> kept.put(changed);
+            case MetadataRecord.DiscardChanged changed -> kept.put(changed);
+            case MetadataRecord.TopicReturned returned -> kept.put(returned);
             case MetadataRecord.LinkChanged changed -> links.put(changed.link());
             case MetadataRecord.LinkDeleted deleted -> links.removeLink(deleted.name());
             case MetadataRecord.LinkedTopicChanged changed -> links.put(changed.topic());
@@ -192,6 +198,7 @@ public final class ImageReplay {
                 missedOffsets.map(),
                 defaults,
                 links.image(),
+                kept.image(),
                 before.summary().after(TopicChange.between(before.topicsByName(), topics)));
     }
 

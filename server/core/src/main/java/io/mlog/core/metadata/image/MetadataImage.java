@@ -46,6 +46,7 @@ public record MetadataImage(
         Map<String, MissedOffsets> missedOffsets,
         ClusterDefaults defaults,
         LinksImage links,
+        KeptImage kept,
         PartitionSummary summary) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
@@ -79,7 +80,8 @@ public record MetadataImage(
             LoweredMinIsr loweredMinIsr,
             Map<String, MissedOffsets> missedOffsets,
             ClusterDefaults defaults,
-            LinksImage links) {
+            LinksImage links,
+            KeptImage kept) {
         this(
                 appliedIndex,
                 commandCount,
@@ -99,6 +101,7 @@ public record MetadataImage(
                 missedOffsets,
                 defaults,
                 links,
+                kept,
                 PartitionSummary.of(topicsByName));
     }
 
@@ -133,7 +136,8 @@ public record MetadataImage(
                 LoweredMinIsr.NONE,
                 Map.of(),
                 ClusterDefaults.NONE,
-                LinksImage.EMPTY);
+                LinksImage.EMPTY,
+                KeptImage.EMPTY);
     }
 
     /** The configs that were set for this owner. */
@@ -215,6 +219,7 @@ public record MetadataImage(
                 missedOffsets,
                 defaults,
                 links,
+                kept,
                 summary);
     }
 

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  * <tr><td>10</td><td>tiered storage: remote logs, and restoring a cluster</td></tr>
  * <tr><td>11</td><td>safeguards against operator mistakes; cluster defaults; a min ISR above the
  * replication factor; cluster links</td></tr>
+ * <tr><td>12</td><td>deletions can be undone; protected topics</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -34,7 +35,7 @@ import java.util.regex.Pattern;
  */
 public final class MetadataLevel {
     /** The newest level that this build knows; a cluster founded by this build begins with it. */
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     /** From this level on replicas report their logs while a partition has no leader. */
     public static final int LONGEST_LOG_LEADS = 3;
@@ -81,6 +82,9 @@ public final class MetadataLevel {
 
     /** From this level on the metadata keeps cluster links. */
     public static final int LINKS = 11;
+
+    /** From this level on the metadata has a {@link KeptImage}. */
+    public static final int KEPT_TOPICS = 12;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

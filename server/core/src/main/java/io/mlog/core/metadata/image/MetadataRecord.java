@@ -182,6 +182,16 @@ public sealed interface MetadataRecord {
     /** Another cluster has fenced a topic. Null means that the fence was lifted. */
     record FenceChanged(TopicId topic, @Nullable String clusterId) implements MetadataRecord {}
 
+    /** A kept topic was added or changed. Null means that it was undeleted or discarded. */
+    record KeptChanged(TopicId id, @Nullable KeptTopic topic) implements MetadataRecord {}
+
+    /** Kept data must be deleted. Null means that it is deleted everywhere. */
+    record DiscardChanged(TopicId id, KeptImage.@Nullable Discarded discarded)
+            implements MetadataRecord {}
+
+    /** The topic that the same command has created is an undeleted one. */
+    record TopicReturned(TopicId id, KeptImage.Returned returned) implements MetadataRecord {}
+
     /** Users, ACLs or quotas changed. */
     record AccessChanged(List<AccessEdit> edits) implements MetadataRecord {}
 }

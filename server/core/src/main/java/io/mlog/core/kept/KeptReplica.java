@@ -1,0 +1,35 @@
+package io.mlog.core.kept;
+
+import io.mlog.model.TopicId;
+
+/**
+ * The kept log of one partition on one broker.
+ *
+ * @param id of the entry in the metadata, or of the data that was set aside
+ * @param topic the name of the topic that had the records
+ * @param committedOffset the broker knew that every record below it was committed
+ * @param exact whether the broker also knew that no later record was committed
+ * @param lastEpoch the leader epoch of the last record, or -1
+ */
+public record KeptReplica(
+        int brokerId,
+        TopicId id,
+        String topic,
+        int partition,
+        Kind kind,
+        long startOffset,
+        long endOffset,
+        long committedOffset,
+        boolean exact,
+        int lastEpoch,
+        long bytes) {
+    /** Why the log is kept. */
+    public enum Kind {
+        DELETED,
+        RETENTION,
+        /** The directory of a topic that the metadata does not know. */
+        UNKNOWN,
+        /** Records that a truncation has saved. */
+        CUT
+    }
+}

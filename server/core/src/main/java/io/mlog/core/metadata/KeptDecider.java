@@ -1,0 +1,192 @@
+package io.mlog.core.metadata;
+
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptImage.Discarded;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
+import io.mlog.core.metadata.image.MetadataRecord.DiscardChanged;
+import io.mlog.core.metadata.image.MetadataRecord.KeptChanged;
+import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.core.metadata.image.TopicChange;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which removed records are kept, and when they are given up. An entry is kept, then either
+ * {@link UndeleteDecider undeleted} or discarded, and forgotten when its data is deleted everywhere.
+ */
+final class KeptDecider {
+    private KeptDecider() {}
+
+    static Decision change(MetadataImage image, KeptStep step) {
+        LevelDecider.require(image, MetadataLevel.KEPT_TOPICS);
+        return switch (step) {
+            case KeptStep.Date date -> Decision.accept(date(image, date));
+            case KeptStep.Discard discard -> Decision.accept(discard(image, discard));
+            case KeptStep.Confirm confirm ->
+                    Decision.accept(confirm(image, confirm.brokerId(), confirm.ids()));
+            case KeptStep.Undelete undelete ->
+                    UndeleteDecider.undelete(RestoreDecider.unlessRestoring(image), undelete);
+            case KeptStep.Adopt adopt ->
+                    UndeleteDecider.adopt(RestoreDecider.unlessRestoring(image), adopt);
+        };
+    }
+
+    /** The records of a topic's deletion. */
+    static List<MetadataRecord> deletion(MetadataImage image, TopicImage topic) {
+        MetadataRecord deleted = new MetadataRecord.TopicDeleted(topic.name(), topic.id());
+        if (KeptImage.windowMs(image) == 0) {
+            return List.of(deleted);
+        }
+        KeptTopic kept =
+                new KeptTopic(
+                        topic.id(),
+                        topic.name(),
+                        new KeptTopic.Deletion(),
+                        nextIndex(image),
+                        KeptTopic.UNDATED,
+                        topic.configs(),
+                        topic.partitions(),
+                        image.remote().of(topic.id()));
+        return List.of(deleted, new KeptChanged(kept.id(), kept));
+    }
+
+    /**
+     * The entries for the topics whose retention a command has shortened. They are part of the same
+     * image as the new limits, so no broker applies the limits without keeping the records.
+     */
+    static List<MetadataRecord> shortenings(MetadataImage before, MetadataImage after) {
+        if (KeptImage.windowMs(after) == 0) {
+            return List.of();
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        for (TopicImage topic : shortened(before, after)) {
+            RetentionPolicy former = RetentionPolicy.of(before, topic);
+            KeptTopic earlier = before.kept().retentionOf(topic.id()).orElse(null);
+            KeptTopic kept =
+                    earlier != null && earlier.cause() instanceof KeptTopic.Retention first
+                            ? earlier.withCause(first.withFormer(former.atLeast(first.former())))
+                                    .renewed(nextIndex(before))
+                            : new KeptTopic(
+                                    derivedId(topic.id(), nextIndex(before)),
+                                    topic.name(),
+                                    new KeptTopic.Retention(topic.id(), former),
+                                    nextIndex(before),
+                                    KeptTopic.UNDATED,
+                                    topic.configs(),
+                                    topic.partitions(),
+                                    Map.of());
+            records.add(new KeptChanged(kept.id(), kept));
+        }
+        return records;
+    }
+
+    /** The topics, as they were before, whose retention is shorter afterwards. */
+    static List<TopicImage> shortened(MetadataImage before, MetadataImage after) {
+        Collection<TopicImage> candidates = new ArrayList<>();
+        if (RetentionPolicy.byDefault(after).equals(RetentionPolicy.byDefault(before))) {
+            for (TopicChange change : TopicChange.between(before, after)) {
+                if (change.before() != null) {
+                    candidates.add(change.before());
+                }
+            }
+        } else {
+            candidates = before.topicsInOrder();
+        }
+        return candidates.stream()
+                .filter(old ->
+                        after.topic(old.id())
+                                .filter(now ->
+                                        RetentionPolicy.of(after, now)
+                                                .isShorterThan(RetentionPolicy.of(before, old)))
+                                .isPresent())
+                .toList();
+    }
+
+    /** A removed broker confirms nothing any more. */
+    static List<MetadataRecord> unregister(MetadataImage image, int brokerId) {
+        return confirm(image, brokerId, image.kept().discarded().keySet());
+    }
+
+    /**
+     * Orders the change after everything in the image. Raft's own entries can make the index of the
+     * command itself higher.
+     */
+    static long nextIndex(MetadataImage image) {
+        return image.appliedIndex() + 1;
+    }
+
+    /** Decisions use no randomness. The source's ID is random, and the index is never repeated. */
+    private static TopicId derivedId(TopicId source, long index) {
+        return new TopicId(
+                source.mostSignificantBits(),
+                Long.rotateLeft(source.leastSignificantBits(), 1) ^ (index * 0x9E3779B97F4A7C15L));
+    }
+
+    private static List<MetadataRecord> date(MetadataImage image, KeptStep.Date date) {
+        return image.kept().topics().values().stream()
+                .filter(kept ->
+                        kept.sinceMs() == KeptTopic.UNDATED && kept.index() <= date.upToIndex())
+                .<MetadataRecord>map(kept -> new KeptChanged(kept.id(), kept.since(date.nowMs())))
+                .toList();
+    }
+
+    private static List<MetadataRecord> discard(MetadataImage image, KeptStep.Discard discard) {
+        PartitionBatch.checkSize(discard.ids().size());
+        Set<KeptTopic> entries = new LinkedHashSet<>();
+        for (TopicId id : discard.ids()) {
+            image.kept().topic(id).ifPresent(entries::add);
+            image.kept().retentionOf(id).ifPresent(entries::add);
+        }
+        entries.removeIf(kept -> kept.index() > discard.upToIndex());
+        List<MetadataRecord> records = new ArrayList<>();
+        for (KeptTopic kept : entries) {
+            records.add(new KeptChanged(kept.id(), null));
+            // Any broker can have files: reassignments leave kept and saved records behind.
+            records.add(
+                    new DiscardChanged(
+                            kept.id(),
+                            new Discarded(
+                                    kept.name(),
+                                    kept.source(),
+                                    nextIndex(image),
+                                    discard.requested(),
+                                    image.brokers().keySet(),
+                                    discard.requested() && !kept.remote().isEmpty())));
+        }
+        return records;
+    }
+
+    private static List<MetadataRecord> confirm(
+            MetadataImage image, int brokerId, Collection<TopicId> ids) {
+        List<MetadataRecord> records = new ArrayList<>();
+        for (TopicId id : ids) {
+            Discarded old = image.kept().discarded().get(id);
+            if (old != null) {
+                Set<Integer> brokers = new HashSet<>(old.brokers());
+                brokers.remove(brokerId);
+                boolean store = old.store() && brokerId != KeptImage.STORE;
+                Discarded next =
+                        new Discarded(
+                                old.name(),
+                                old.source(),
+                                old.index(),
+                                old.requested(),
+                                brokers,
+                                store);
+                records.add(new DiscardChanged(id, brokers.isEmpty() && !store ? null : next));
+            }
+        }
+        return records;
+    }
+}

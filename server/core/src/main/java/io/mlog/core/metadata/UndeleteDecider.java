@@ -1,0 +1,190 @@
+package io.mlog.core.metadata;
+
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.command.KeptStep.Holders;
+import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataRecord;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicName;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides how kept records become a topic again. A partition with kept logs starts without a
+ * leader, and its holders are its last ISR. The election then compares what the brokers really
+ * have, so a log that has disappeared since the survey cannot replace one that remains.
+ */
+final class UndeleteDecider {
+    /** The configs under which a topic of rescued records loses none of them. */
+    private static final Map<String, String> KEEP_ALL =
+            Map.of(TopicConfigs.RETENTION_MS, "-1", TopicConfigs.RETENTION_BYTES, "-1");
+
+    private UndeleteDecider() {}
+
+    static Decision undelete(MetadataImage image, KeptStep.Undelete step) {
+        if (image.kept().returned().containsKey(step.id())) {
+            return Decision.acceptTopic(image.topic(step.id()).orElseThrow().name(), List.of());
+        }
+        KeptTopic kept =
+                image.kept()
+                        .topic(step.id())
+                        .orElseThrow(() ->
+                                new MlogException(
+                                        ErrorCode.UNKNOWN_TOPIC_ID,
+                                        "no data with ID %s is kept: it has expired or was discarded"
+                                                .formatted(step.id())));
+        if (step.partitions().size() < kept.partitions().size()) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the kept topic has %d partitions, but the request has %d: repeat the command"
+                            .formatted(kept.partitions().size(), step.partitions().size()));
+        }
+        List<MetadataRecord> records = records(image, kept, step.name(), step.partitions());
+        records.add(new MetadataRecord.KeptChanged(kept.id(), null));
+        return Decision.acceptTopic(step.name(), records);
+    }
+
+    static Decision adopt(MetadataImage image, KeptStep.Adopt step) {
+        if (image.kept().returned().containsKey(step.id())) {
+            return Decision.acceptTopic(image.topic(step.id()).orElseThrow().name(), List.of());
+        }
+        TopicDecider.requireUnusedId(image, step.id());
+        KeptTopic unknown =
+                new KeptTopic(
+                        step.id(),
+                        step.formerName(),
+                        new KeptTopic.Deletion(),
+                        0,
+                        KeptTopic.UNDATED,
+                        KEEP_ALL,
+                        List.of(),
+                        Map.of());
+        return Decision.acceptTopic(
+                step.name(), records(image, unknown, step.name(), step.partitions()));
+    }
+
+    private static List<MetadataRecord> records(
+            MetadataImage image, KeptTopic kept, String name, List<Holders> partitions) {
+        image.topic(TopicName.check(name)).ifPresent(TopicDecider::refuseExisting);
+        TopicDecider.checkPartitionCount(image, partitions.size(), partitions.size());
+        int epoch = 1 + lastEpoch(image, kept, partitions);
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.TopicCreated(name, kept.id(), configs(kept)));
+        for (int i = 0; i < partitions.size(); i++) {
+            records.add(
+                    new MetadataRecord.PartitionCreated(
+                            name, partition(image, kept, i, partitions.get(i).brokers(), epoch)));
+        }
+        kept.remote()
+                .forEach((partition, log) ->
+                        records.add(
+                                new MetadataRecord.RemoteLogChanged(
+                                        new TopicIdPartition(kept.id(), partition), log)));
+        records.add(
+                new MetadataRecord.TopicReturned(
+                        kept.id(),
+                        new KeptImage.Returned(kept.name(), KeptDecider.nextIndex(image), epoch)));
+        return records;
+    }
+
+    private static Map<String, String> configs(KeptTopic kept) {
+        Map<String, String> configs = new HashMap<>(kept.configs());
+        if (kept.cause() instanceof KeptTopic.Retention) {
+            configs.putAll(KEEP_ALL);
+        }
+        return configs;
+    }
+
+    private static int lastEpoch(MetadataImage image, KeptTopic kept, List<Holders> partitions) {
+        List<PartitionImage> live =
+                image.topic(kept.source()).map(TopicImage::partitions).orElse(List.of());
+        return Stream.of(
+                        Stream.concat(kept.partitions().stream(), live.stream())
+                                .map(PartitionImage::leaderEpoch),
+                        kept.remote().values().stream()
+                                .map(log -> Math.max(log.lastEpoch(), log.version().leaderEpoch())),
+                        partitions.stream().map(Holders::lastEpoch))
+                .flatMap(epochs -> epochs)
+                .reduce(0, Math::max);
+    }
+
+    private static PartitionImage partition(
+            MetadataImage image, KeptTopic kept, int index, List<Integer> holders, int epoch) {
+        PartitionImage former =
+                index < kept.partitions().size() ? kept.partitions().get(index) : null;
+        List<Integer> replicas =
+                replicas(
+                        image,
+                        index,
+                        holders,
+                        former == null ? List.of() : former.targetReplicas(),
+                        kept.partitions().isEmpty()
+                                ? image.defaultsInEffect().replicationFactor()
+                                : kept.partitions().getFirst().targetReplicas().size());
+        List<Integer> lastSet = replicas.stream().filter(holders::contains).toList();
+        List<Integer> active =
+                replicas.stream().filter(id -> Assignments.active(image, id)).toList();
+        boolean empty = lastSet.isEmpty();
+        boolean leads = empty && !active.isEmpty();
+        return new PartitionImage(
+                index,
+                replicas,
+                leads ? active : List.of(empty ? replicas.getFirst() : lastSet.getFirst()),
+                leads ? active.getFirst() : PartitionImage.NO_LEADER,
+                epoch,
+                former == null ? 0 : former.partitionEpoch() + 1,
+                List.of(),
+                List.of(),
+                null,
+                empty ? List.of() : lastSet.subList(1, lastSet.size()),
+                List.of(),
+                former != null && former.origin().pinned()
+                        ? AssignmentOrigin.OPERATOR
+                        : AssignmentOrigin.CLUSTER);
+    }
+
+    /** The holders, completed by the former replicas and then by other brokers. */
+    private static List<Integer> replicas(
+            MetadataImage image, int index, List<Integer> holders, List<Integer> former, int size) {
+        if (!holders.isEmpty()) {
+            Assignments.checkTarget(image, holders);
+        }
+        List<Integer> others =
+                new ArrayList<>(
+                        image.brokers().values().stream()
+                                .filter(broker -> !broker.leaving() && !broker.lost())
+                                .map(BrokerImage::id)
+                                .sorted()
+                                .toList());
+        Collections.rotate(others, -index);
+        Set<Integer> chosen = new LinkedHashSet<>(holders);
+        for (int id : Stream.concat(former.stream(), others.stream()).toList()) {
+            if (chosen.size() < size && image.brokers().containsKey(id)) {
+                chosen.add(id);
+            }
+        }
+        if (chosen.isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REPLICATION_FACTOR, "no broker can take the topic's replicas");
+        }
+        return Stream.concat(former.stream().filter(chosen::contains), chosen.stream())
+                .distinct()
+                .toList();
+    }
+}

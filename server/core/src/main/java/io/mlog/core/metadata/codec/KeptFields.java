@@ -1,0 +1,199 @@
+package io.mlog.core.metadata.codec;
+
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptImage.Discarded;
+import io.mlog.core.metadata.image.KeptImage.Returned;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The fields of the {@link KeptImage} and of its steps, from metadata version 12 on. The image is
+ * three maps by topic ID. A step and a cause begin with a byte for their kind.
+ */
+final class KeptFields {
+    private static final int ID_BYTES = 2 * Long.BYTES;
+
+    private static final int DELETION = 0;
+    private static final int RETENTION = 1;
+
+    private static final int DATE = 0;
+    private static final int DISCARD = 1;
+    private static final int CONFIRM = 2;
+    private static final int UNDELETE = 3;
+    private static final int ADOPT = 4;
+
+    private KeptFields() {}
+
+    static void put(KeptImage kept, FieldWriter out) {
+        putById(kept.topics(), topic -> put(topic, out), out);
+        putById(
+                kept.discarded(),
+                discarded -> {
+                    out.putText(discarded.name());
+                    out.putTopicId(discarded.source());
+                    out.putLong(discarded.index());
+                    out.putByte(discarded.requested() ? 1 : 0);
+                    out.putList(discarded.brokers().stream().sorted().toList(), out::putInt);
+                    out.putByte(discarded.store() ? 1 : 0);
+                },
+                out);
+        putById(
+                kept.returned(),
+                returned -> {
+                    out.putText(returned.formerName());
+                    out.putLong(returned.index());
+                    out.putInt(returned.leaderEpoch());
+                },
+                out);
+    }
+
+    static KeptImage takeImage(FieldReader in) {
+        return KeptImage.of(
+                in.takeMap(ID_BYTES, in::takeTopicId, () -> takeTopic(in)),
+                in.takeMap(
+                        ID_BYTES,
+                        in::takeTopicId,
+                        () ->
+                                new Discarded(
+                                        in.takeText(),
+                                        in.takeTopicId(),
+                                        in.takeLong(),
+                                        in.takeFlag(),
+                                        Set.copyOf(in.takeList(Integer.BYTES, in::takeInt)),
+                                        in.takeFlag())),
+                in.takeMap(
+                        ID_BYTES,
+                        in::takeTopicId,
+                        () -> new Returned(in.takeText(), in.takeLong(), in.takeInt())));
+    }
+
+    private static <V> void putById(Map<TopicId, V> map, Consumer<V> put, FieldWriter out) {
+        out.putList(
+                map.entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey(RemoteFields.BY_BITS))
+                        .toList(),
+                entry -> {
+                    out.putTopicId(entry.getKey());
+                    put.accept(entry.getValue());
+                });
+    }
+
+    private static void put(KeptTopic kept, FieldWriter out) {
+        ImageCodec.put(
+                new TopicImage(kept.name(), kept.id(), kept.partitions(), kept.configs()), out);
+        switch (kept.cause()) {
+            case KeptTopic.Deletion _ -> out.putByte(DELETION);
+            case KeptTopic.Retention retention -> {
+                out.putByte(RETENTION);
+                out.putTopicId(retention.source());
+                out.putLong(retention.former().ms());
+                out.putLong(retention.former().bytes());
+            }
+        }
+        out.putLong(kept.index());
+        out.putLong(kept.sinceMs());
+        out.putMap(
+                kept.remote(),
+                (partition, log) -> {
+                    out.putInt(partition);
+                    RemoteFields.put(log, out);
+                });
+    }
+
+    private static KeptTopic takeTopic(FieldReader in) {
+        TopicImage topic = ImageCodec.takeTopic(in);
+        int kind = in.takeByte();
+        KeptTopic.Cause cause =
+                switch (kind) {
+                    case DELETION -> new KeptTopic.Deletion();
+                    case RETENTION ->
+                            new KeptTopic.Retention(
+                                    in.takeTopicId(),
+                                    new RetentionPolicy(in.takeLong(), in.takeLong()));
+                    default -> throw in.damaged("a kept topic with the unknown cause " + kind);
+                };
+        return new KeptTopic(
+                topic.id(),
+                topic.name(),
+                cause,
+                in.takeLong(),
+                in.takeLong(),
+                topic.configs(),
+                topic.partitions(),
+                in.takeMap(RemoteFields.LOG_BYTES, in::takeInt, () -> RemoteFields.takeLog(in)));
+    }
+
+    static void put(KeptStep step, FieldWriter out) {
+        switch (step) {
+            case KeptStep.Date date -> {
+                out.putByte(DATE);
+                out.putLong(date.upToIndex());
+                out.putLong(date.nowMs());
+            }
+            case KeptStep.Discard discard -> {
+                out.putByte(DISCARD);
+                out.putList(discard.ids(), out::putTopicId);
+                out.putByte(discard.requested() ? 1 : 0);
+                out.putLong(discard.upToIndex());
+            }
+            case KeptStep.Confirm confirm -> {
+                out.putByte(CONFIRM);
+                out.putInt(confirm.brokerId());
+                out.putList(confirm.ids(), out::putTopicId);
+            }
+            case KeptStep.Undelete undelete -> {
+                out.putByte(UNDELETE);
+                out.putTopicId(undelete.id());
+                out.putText(undelete.name());
+                put(undelete.partitions(), out);
+            }
+            case KeptStep.Adopt adopt -> {
+                out.putByte(ADOPT);
+                out.putTopicId(adopt.id());
+                out.putText(adopt.formerName());
+                out.putText(adopt.name());
+                put(adopt.partitions(), out);
+            }
+        }
+    }
+
+    static KeptStep takeStep(FieldReader in) {
+        int kind = in.takeByte();
+        return switch (kind) {
+            case DATE -> new KeptStep.Date(in.takeLong(), in.takeLong());
+            case DISCARD ->
+                    new KeptStep.Discard(
+                            in.takeList(ID_BYTES, in::takeTopicId), in.takeFlag(), in.takeLong());
+            case CONFIRM ->
+                    new KeptStep.Confirm(in.takeInt(), in.takeList(ID_BYTES, in::takeTopicId));
+            case UNDELETE ->
+                    new KeptStep.Undelete(in.takeTopicId(), in.takeText(), takeHolders(in));
+            case ADOPT ->
+                    new KeptStep.Adopt(
+                            in.takeTopicId(), in.takeText(), in.takeText(), takeHolders(in));
+            default -> throw in.damaged("the unknown step " + kind + " for kept topics");
+        };
+    }
+
+    private static void put(List<KeptStep.Holders> partitions, FieldWriter out) {
+        out.putList(
+                partitions,
+                holders -> {
+                    out.putList(holders.brokers(), out::putInt);
+                    out.putInt(holders.lastEpoch());
+                });
+    }
+
+    private static List<KeptStep.Holders> takeHolders(FieldReader in) {
+        return in.takeList(
+                2 * Integer.BYTES,
+                () -> new KeptStep.Holders(in.takeList(Integer.BYTES, in::takeInt), in.takeInt()));
+    }
+}

@@ -1,0 +1,85 @@
+package io.mlog.core.metadata.image;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The limits by which retention deletes a topic's records. Metadata rules read it, so a change
+ * needs a metadata version.
+ *
+ * @param ms the age at which records are deleted, or -1
+ * @param bytes the partition size above which records are deleted, or -1
+ */
+public record RetentionPolicy(long ms, long bytes) {
+    public static final RetentionPolicy UNLIMITED = new RetentionPolicy(-1, -1);
+
+    /** The settings of which each broker has its own startup value. */
+    public static final Set<String> SETTINGS =
+            Set.of(
+                    ClusterDefaults.settingOf(TopicConfigs.RETENTION_MS),
+                    ClusterDefaults.settingOf(TopicConfigs.RETENTION_BYTES));
+
+    /**
+     * The limits in effect; unlimited without the policy {@code delete}. If the brokers' defaults
+     * differ, the lowest counts, because any broker can become the leader.
+     */
+    public static RetentionPolicy of(MetadataImage image, TopicImage topic) {
+        String policy = topic.configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "delete");
+        return TopicConfig.items(policy).contains("delete")
+                ? new RetentionPolicy(
+                        limit(image, topic.configs(), TopicConfigs.RETENTION_MS),
+                        limit(image, topic.configs(), TopicConfigs.RETENTION_BYTES))
+                : UNLIMITED;
+    }
+
+    /** The limits of a topic with the policy {@code delete} and no limits of its own. */
+    public static RetentionPolicy byDefault(MetadataImage image) {
+        return new RetentionPolicy(
+                limit(image, Map.of(), TopicConfigs.RETENTION_MS),
+                limit(image, Map.of(), TopicConfigs.RETENTION_BYTES));
+    }
+
+    /** Whether these limits can delete a record that the other limits keep. */
+    public boolean isShorterThan(RetentionPolicy other) {
+        return isBelow(ms, other.ms) || isBelow(bytes, other.bytes);
+    }
+
+    /** The limits that keep every record that these or the other limits keep. */
+    public RetentionPolicy atLeast(RetentionPolicy other) {
+        return new RetentionPolicy(
+                isBelow(ms, other.ms) ? other.ms : ms,
+                isBelow(bytes, other.bytes) ? other.bytes : bytes);
+    }
+
+    private static long limit(MetadataImage image, Map<String, String> configs, String config) {
+        String own = configs.get(config);
+        if (own != null) {
+            return parse(own);
+        }
+        String setting = ClusterDefaults.settingOf(config);
+        String shared = image.configs(ConfigOwner.ALL_BROKERS).get(setting);
+        long lowest = -1;
+        for (int broker : image.brokers().keySet()) {
+            String startup = image.defaults().declaredBy(broker).getOrDefault(setting, "-1");
+            long value =
+                    parse(
+                            image.configs(ConfigOwner.broker(broker))
+                                    .getOrDefault(setting, shared == null ? startup : shared));
+            lowest = isBelow(value, lowest) ? value : lowest;
+        }
+        return lowest;
+    }
+
+    /** Brokers skip an invalid value. */
+    private static long parse(String value) {
+        try {
+            return Math.max(-1, Long.parseLong(value));
+        } catch (NumberFormatException invalid) {
+            return -1;
+        }
+    }
+
+    private static boolean isBelow(long limit, long other) {
+        return limit >= 0 && (other < 0 || limit < other);
+    }
+}
