@@ -15,7 +15,9 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ final class KeptDecider {
             case KeptStep.Discard discard -> Decision.accept(discard(image, discard));
             case KeptStep.Confirm confirm ->
                     Decision.accept(confirm(image, confirm.brokerId(), confirm.ids()));
+            case KeptStep.Erase erase -> Decision.accept(erase(image, erase));
             case KeptStep.Undelete undelete ->
                     UndeleteDecider.undelete(RestoreDecider.unlessRestoring(image), undelete);
             case KeptStep.Adopt adopt ->
@@ -164,6 +167,25 @@ final class KeptDecider {
                                     image.brokers().keySet(),
                                     discard.requested() && !kept.remote().isEmpty())));
         }
+        return records;
+    }
+
+    private static List<MetadataRecord> erase(MetadataImage image, KeptStep.Erase erase) {
+        PartitionBatch.checkSize(erase.floors().size());
+        Map<TopicId, Map<Integer, Long>> byTopic = new LinkedHashMap<>();
+        for (KeptStep.Floor floor : erase.floors()) {
+            byTopic.computeIfAbsent(floor.topic(), _ -> new HashMap<>())
+                    .merge(floor.partition(), floor.offset(), Math::max);
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        byTopic.forEach((source, floors) -> {
+            KeptTopic kept = image.kept().retentionOf(source).orElse(null);
+            if (kept != null && kept.cause() instanceof KeptTopic.Retention old) {
+                old.floors().forEach((index, offset) -> floors.merge(index, offset, Math::max));
+                var raised = new KeptTopic.Retention(source, old.former(), floors);
+                records.add(new KeptChanged(kept.id(), kept.withCause(raised)));
+            }
+        });
         return records;
     }
 

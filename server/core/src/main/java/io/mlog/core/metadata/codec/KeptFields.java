@@ -28,6 +28,7 @@ final class KeptFields {
     private static final int CONFIRM = 2;
     private static final int UNDELETE = 3;
     private static final int ADOPT = 4;
+    private static final int ERASE = 5;
 
     private KeptFields() {}
 
@@ -95,6 +96,12 @@ final class KeptFields {
                 out.putTopicId(retention.source());
                 out.putLong(retention.former().ms());
                 out.putLong(retention.former().bytes());
+                out.putMap(
+                        retention.floors(),
+                        (partition, offset) -> {
+                            out.putInt(partition);
+                            out.putLong(offset);
+                        });
             }
         }
         out.putLong(kept.index());
@@ -116,7 +123,8 @@ final class KeptFields {
                     case RETENTION ->
                             new KeptTopic.Retention(
                                     in.takeTopicId(),
-                                    new RetentionPolicy(in.takeLong(), in.takeLong()));
+                                    new RetentionPolicy(in.takeLong(), in.takeLong()),
+                                    in.takeMap(Long.BYTES, in::takeInt, in::takeLong));
                     default -> throw in.damaged("a kept topic with the unknown cause " + kind);
                 };
         return new KeptTopic(
@@ -148,6 +156,16 @@ final class KeptFields {
                 out.putInt(confirm.brokerId());
                 out.putList(confirm.ids(), out::putTopicId);
             }
+            case KeptStep.Erase erase -> {
+                out.putByte(ERASE);
+                out.putList(
+                        erase.floors(),
+                        floor -> {
+                            out.putTopicId(floor.topic());
+                            out.putInt(floor.partition());
+                            out.putLong(floor.offset());
+                        });
+            }
             case KeptStep.Undelete undelete -> {
                 out.putByte(UNDELETE);
                 out.putTopicId(undelete.id());
@@ -173,6 +191,15 @@ final class KeptFields {
                             in.takeList(ID_BYTES, in::takeTopicId), in.takeFlag(), in.takeLong());
             case CONFIRM ->
                     new KeptStep.Confirm(in.takeInt(), in.takeList(ID_BYTES, in::takeTopicId));
+            case ERASE ->
+                    new KeptStep.Erase(
+                            in.takeList(
+                                    ID_BYTES,
+                                    () ->
+                                            new KeptStep.Floor(
+                                                    in.takeTopicId(),
+                                                    in.takeInt(),
+                                                    in.takeLong())));
             case UNDELETE ->
                     new KeptStep.Undelete(in.takeTopicId(), in.takeText(), takeHolders(in));
             case ADOPT ->

@@ -37,6 +37,19 @@ public sealed interface KeptStep {
         }
     }
 
+    /**
+     * Excludes records from the retention entries of their topics for good. A topic without such an
+     * entry is skipped, and a floor never falls.
+     */
+    record Erase(List<Floor> floors) implements KeptStep {
+        public Erase {
+            floors = List.copyOf(floors);
+        }
+    }
+
+    /** The first offset of a live topic's partition that may come back. */
+    record Floor(TopicId topic, int partition, long offset) {}
+
     /** Turns an entry into a topic. The outcome is that topic, also if it has come back before. */
     record Undelete(TopicId id, String name, List<Holders> partitions) implements KeptStep {
         public Undelete {

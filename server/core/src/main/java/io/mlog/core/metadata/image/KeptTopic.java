@@ -35,10 +35,26 @@ public record KeptTopic(
     /**
      * The retention of a topic was shortened. The entry has an ID of its own, and collects the
      * records that the former limits would have kept.
+     *
+     * @param floors by partition, the offset below which records were deleted for good. Followers
+     *     see only their leader's log start offset, and not why it has moved.
      */
-    public record Retention(TopicId source, RetentionPolicy former) implements Cause {
+    public record Retention(TopicId source, RetentionPolicy former, Map<Integer, Long> floors)
+            implements Cause {
+        public Retention {
+            floors = Map.copyOf(floors);
+        }
+
+        public Retention(TopicId source, RetentionPolicy former) {
+            this(source, former, Map.of());
+        }
+
+        public long floor(int partition) {
+            return floors.getOrDefault(partition, 0L);
+        }
+
         public Retention withFormer(RetentionPolicy other) {
-            return new Retention(source, other);
+            return new Retention(source, other, floors);
         }
     }
 
