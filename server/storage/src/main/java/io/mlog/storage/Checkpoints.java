@@ -181,6 +181,41 @@ public final class Checkpoints {
         forget(name(log));
     }
 
+    /** A log is closed, but keeps its entries until it is {@link #gone}. */
+    void closed(PartitionLog log) {
+        unopened.add(name(log));
+        logs.remove(name(log), log);
+    }
+
+    /** The directory of a log that is not open was deleted or kept. */
+    void gone(PartitionName name) {
+        unopened.remove(name);
+        forget(name);
+    }
+
+    synchronized long savedHighWatermark(PartitionName name) {
+        return highWatermarks.getOrDefault(name, 0L);
+    }
+
+    /** Durably replaces the entries of kept logs that are about to be opened under these names. */
+    synchronized void adopt(
+            Map<PartitionName, RecoveryPoint> newPoints, Map<PartitionName, Long> newWatermarks)
+            throws IOException {
+        unopened.addAll(newPoints.keySet());
+        if (newPoints.keySet().stream().anyMatch(cleaned::containsKey)) {
+            removed.addAll(newPoints.keySet());
+            writeCleanerOffsets(Map.of());
+        }
+        removed.removeAll(newPoints.keySet());
+        if (!points.entrySet().containsAll(newPoints.entrySet())) {
+            Map<PartitionName, RecoveryPoint> next = new LinkedHashMap<>(points);
+            next.putAll(newPoints);
+            savePoints(next);
+            points = next;
+        }
+        changeHighWatermarks(newWatermarks);
+    }
+
     private synchronized void forget(PartitionName name) {
         removed.add(name);
     }

@@ -52,6 +52,8 @@ public final class DataDirectory implements AutoCloseable {
     private final JournalReplay replay;
     private final SyncedMark synced;
     private final LogOpener opener;
+    private final KeptDirectories kept;
+    private final LogKeeper keeper;
     private final DiskSpace diskSpace;
     private final ScanBuffers buffers = new ScanBuffers();
     private final boolean stoppedCleanly;
@@ -69,7 +71,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private @Nullable CompletableFuture<Map<Path, FoundPartition>> ahead; // guarded by this
 
-    private record DeletedLog(PartitionLog log, Path directory) {}
+    /** A log that waits for its readers; {@code directory} is null if its files are kept. */
+    private record DeletedLog(PartitionLog log, @Nullable Path directory) {}
 
     private DataDirectory(
             FileStore store,
@@ -100,6 +103,9 @@ public final class DataDirectory implements AutoCloseable {
         this.journal = new Journal(journalFiles, new JournalOwner(random));
         this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints);
         this.opener = new LogOpener(checkpoints, journal, replay, stoppedCleanly, wasSynced);
+        this.kept = new KeptDirectories(store, root, directories);
+        this.keeper =
+                new LogKeeper(store, directories, kept, checkpoints, journal, replay, this::retire);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);
         if (identity.hasJournal()) {
@@ -270,7 +276,17 @@ public final class DataDirectory implements AutoCloseable {
     /** Renames a directory that nobody knows, so that it is neither used nor lost. */
     public Path setAside(FoundPartition unknown) throws IOException {
         replay.abandon(unknown);
-        return directories.setAside(unknown);
+        return directories.setAside(unknown.directory());
+    }
+
+    /** The directories that an undeletion can bring back. */
+    public KeptDirectories kept() {
+        return kept;
+    }
+
+    /** Turns logs into kept directories and back. */
+    public LogKeeper keeper() {
+        return keeper;
     }
 
     /** Opens the logs at startup, in parallel, and waits; results are in the order wanted. */
@@ -402,6 +418,18 @@ public final class DataDirectory implements AutoCloseable {
         reapDeleted();
     }
 
+    /** Closes a flushed log whose files stay. */
+    private void retire(PartitionLog log) {
+        changes.reporter(log.topicPartition()).run();
+        log.deleted();
+        log.retire();
+        if (!log.allClosed()) {
+            synchronized (deleted) {
+                deleted.add(new DeletedLog(log, null));
+            }
+        }
+    }
+
     /** Gives back the disk space of deleted logs that no reader holds any more. */
     public void reapDeleted() throws IOException {
         List<DeletedLog> closed = new ArrayList<>();
@@ -409,7 +437,10 @@ public final class DataDirectory implements AutoCloseable {
             deleted.removeIf(log -> log.log().allClosed() && closed.add(log));
         }
         for (DeletedLog log : closed) {
-            DescriptorWait.run(() -> directories.deleteMarked(log.directory()));
+            Path marked = log.directory();
+            if (marked != null) {
+                DescriptorWait.run(() -> directories.deleteMarked(marked));
+            }
         }
     }
 
@@ -425,7 +456,9 @@ public final class DataDirectory implements AutoCloseable {
      */
     public long promisedOffset(TopicPartition partition, TopicId topicId) {
         PartitionName name = new PartitionName(partition, topicId);
-        return Math.max(checkpoints.promisedOffset(name), replay.endOffset(name));
+        return Math.min(
+                Math.max(checkpoints.promisedOffset(name), replay.endOffset(name)),
+                opener.truncatedAt(name));
     }
 
     /** Whether the journal was corrupt at startup, so that any log may have lost its end. */

@@ -284,23 +284,41 @@ final class JournalReplay {
 
     /** Makes the entries durable in a partition that is kept but will not be opened. */
     synchronized void abandon(FoundPartition partition) {
+        try {
+            makeDurable(partition);
+        } catch (IOException e) {
+            LOG.warn("{} may lack its last records: {}", partition.directory(), e.getMessage());
+            forget(partition.name());
+        }
+    }
+
+    /** As {@link #abandon}, but a failure keeps the entries for another attempt. */
+    synchronized void makeDurable(FoundPartition partition) throws IOException {
         Target target = targets.get(partition.name());
         if (target == null) {
             return;
         }
-        try {
-            require(target);
-            for (long base : target.writtenSegments) {
-                Path path = new SegmentFiles(partition.directory(), base).log();
-                try (StoreFile segment = store.open(path, FileStore.Open.WRITE)) {
-                    segment.force();
-                }
+        require(target);
+        for (long base : target.writtenSegments) {
+            Path path = new SegmentFiles(partition.directory(), base).log();
+            try (StoreFile segment = store.open(path, FileStore.Open.WRITE)) {
+                segment.force();
+            } catch (NoSuchFileException _) {
+                // The log was open, and has deleted the segment.
             }
-        } catch (IOException e) {
-            LOG.warn("{} may lack its last records: {}", partition.directory(), e.getMessage());
         }
-        target.pending = false;
-        journal.recovered(partition.name());
+        forget(partition.name());
+    }
+
+    /** The partition does not need its entries any more. */
+    synchronized void forget(PartitionName name) {
+        Target target = targets.get(name);
+        if (target != null) {
+            target.pending = false;
+            target.failure = null;
+            target.writtenSegments.clear();
+            journal.recovered(name);
+        }
     }
 
     /** The offset after the partition's last entry; 0 if it has none. */

@@ -1,8 +1,10 @@
 package io.mlog.storage;
 
+import io.mlog.model.MlogException;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileFailure;
+import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.file.UnreadableFileException;
@@ -18,6 +20,8 @@ import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -39,6 +43,7 @@ final class LogOpener {
     private final JournalReplay replay;
     private final boolean stoppedCleanly;
     private final boolean wasSynced;
+    private final Map<PartitionName, Long> truncated = new ConcurrentHashMap<>();
 
     /**
      * Opens nothing yet.
@@ -113,7 +118,41 @@ final class LogOpener {
                         .run();
         boolean durable = synced && point != null && recovered.isUnchangedSince(point);
         PartitionLog log = log(config, found.wanted.producers(), recovered, durable);
+        if (recovered.files().contains(partition.directory().resolve(KeptState.FILE))) {
+            finishReturn(found.context.store(), log, partition.name());
+        }
         return new OpenedLog.Ready(partition, log, recovered.report());
+    }
+
+    /** Removes the records of a kept log that must not become visible, before any append. */
+    private void finishReturn(FileStore store, PartitionLog log, PartitionName name)
+            throws IOException {
+        try {
+            KeptState state = KeptState.read(store, log.directory());
+            long end = Math.max(state.committedOffset(), log.logStartOffset());
+            if (state.truncates() && end < log.logEndOffset()) {
+                if (state.exactEpoch() == KeptState.NOT_EXACT) {
+                    LOGGER.warn(
+                            "{} was not in sync when it was deleted; its records from offset {} on may be uncommitted, and are saved in {}",
+                            log.topicPartition(),
+                            end,
+                            log.keepCopyFrom(end));
+                }
+                log.truncateTo(end);
+                truncated.put(name, log.logEndOffset());
+            }
+            store.delete(log.directory().resolve(KeptState.FILE));
+            store.syncDirectory(log.directory());
+        } catch (IOException | MlogException failure) {
+            checkpoints.closed(log);
+            log.close();
+            throw failure instanceof IOException io ? io : new IOException(failure);
+        }
+    }
+
+    /** The offset at which an undeletion has ended this log; the largest offset if none has. */
+    long truncatedAt(PartitionName name) {
+        return truncated.getOrDefault(name, Long.MAX_VALUE);
     }
 
     private OpenedLog.Failed notOpened(FoundPartition partition, IOException why) {

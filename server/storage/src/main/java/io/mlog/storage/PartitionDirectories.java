@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +115,9 @@ public final class PartitionDirectories {
     Map<Path, FoundPartition> sound(List<Path> children) {
         Map<Path, FoundPartition> sound = new HashMap<>();
         for (Path path : children) {
+            if (KeptDirectories.isKept(path)) {
+                continue;
+            }
             try {
                 PartitionName name = readName(store, path.resolve(METADATA), path);
                 if (DirectoryNames.isPlain(path, name)) {
@@ -128,7 +133,7 @@ public final class PartitionDirectories {
 
     private Optional<FoundPartition> look(
             Path path, Function<Path, Optional<PartitionName>> checkpointed) {
-        if (!store.isDirectory(path) || isOutOfUse(path)) {
+        if (isOutOfUse(path) || !store.isDirectory(path)) {
             return Optional.empty();
         }
         try {
@@ -208,13 +213,14 @@ public final class PartitionDirectories {
 
     /** Whether it is a partition's, and neither deleted nor put aside. */
     public boolean isInUse(Path path) {
-        return isPartition(path) && !isOutOfUse(path);
+        return !isOutOfUse(path) && isPartition(path);
     }
 
-    /** Whether it is named as deleted or put aside. */
+    /** Whether it is named as deleted, kept or put aside. */
     public static boolean isOutOfUse(Path path) {
         String name = path.toString();
         return name.endsWith(DELETED)
+                || KeptDirectories.isKept(path)
                 || (name.contains(UNKNOWN) && SET_ASIDE.matcher(name).matches());
     }
 
@@ -314,8 +320,28 @@ public final class PartitionDirectories {
     }
 
     /** Renames a directory so that it is neither used nor lost. */
-    Path setAside(FoundPartition partition) throws IOException {
-        return renameTo(partition.directory(), UNKNOWN + ".", "");
+    Path setAside(Path directory) throws IOException {
+        return renameTo(directory, UNKNOWN + ".", "");
+    }
+
+    /** Durably deletes the directories that were set aside and have one of these topic IDs. */
+    void deleteSetAside(Predicate<TopicId> discarded) throws IOException {
+        for (Path path : store.list(root)) {
+            if (path.toString().contains(UNKNOWN)
+                    && SET_ASIDE.matcher(path.toString()).matches()
+                    && hasId(path, discarded)) {
+                deleteMarked(markDeleted(path));
+            }
+        }
+    }
+
+    private boolean hasId(Path directory, Predicate<TopicId> wanted) throws IOException {
+        try {
+            return isPartition(directory)
+                    && wanted.test(readName(store, directory.resolve(METADATA)).topicId());
+        } catch (DamagedFileException _) {
+            return false;
+        }
     }
 
     /** Renames a directory so that the next start deletes it, if this life does not. */

@@ -74,7 +74,7 @@ public final class DiskShare {
             return false;
         }
         try {
-            disk.measure();
+            disk.measure(bytes);
         } catch (IOException e) {
             full = true;
             return false;
@@ -91,6 +91,11 @@ public final class DiskShare {
      */
     public int segmentBytes(int wanted) {
         return disk.full() ? Math.min(wanted, SHORT_SEGMENT_BYTES) : wanted;
+    }
+
+    /** Handles a write that failed because the disk is full; returns whether to try it again. */
+    public boolean reclaim(long bytes) {
+        return disk.reclaim(bytes);
     }
 
     /** The refusal for a client whose records do not fit on the disk. */

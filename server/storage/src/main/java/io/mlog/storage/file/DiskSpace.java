@@ -4,6 +4,7 @@ import io.mlog.model.InternalTopics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * The free space of the disk, and which logs may use it ({@link DiskShare}). Topics of clients may
@@ -21,6 +22,11 @@ public final class DiskSpace {
     /** Appends leave this much more, so that a compaction can always run and free space. */
     private static final long COMPACTION_BYTES = 2 * DiskShare.SHORT_SEGMENT_BYTES;
 
+    /** Kept data leaves a twentieth of the disk free beyond the margin, but at most this much. */
+    private static final long MAX_HEADROOM_BYTES = 1L << 30;
+
+    private static final int HEADROOM_SHARE = 20;
+
     private final FileStore store;
     private final Path root;
     private final long marginBytes;
@@ -28,6 +34,7 @@ public final class DiskSpace {
     private final DiskShare ownTopics;
     private final AtomicLong left = new AtomicLong();
     private volatile Capacity capacity = new Capacity(0, 0, 0);
+    private volatile LongPredicate reclaimer = _ -> false;
 
     /**
      * Size of the disk, how much can still be written and how much is in use, as of the last
@@ -58,9 +65,34 @@ public final class DiskSpace {
         return capacity;
     }
 
+    /**
+     * Sets what frees space before a write is rejected.
+     *
+     * @param next takes the wanted bytes, and returns whether it has deleted anything. An append
+     *     may call it with the partition's lock held.
+     */
+    public void reclaimBy(LongPredicate next) {
+        reclaimer = next;
+    }
+
     /** Measures the disk again; to be called every second or so. */
     public void measure() throws IOException {
+        // Space is freed early here, so that an append rarely has to wait for that.
+        measure(Math.min(MAX_HEADROOM_BYTES, capacity.totalBytes() / HEADROOM_SHARE));
+    }
+
+    /** Whether something was deleted for a write that has found the disk full. */
+    boolean reclaim(long bytes) {
+        return reclaimer.test(marginBytes + bytes);
+    }
+
+    /** Measures the disk, after an attempt to make room for {@code wantedBytes} of records. */
+    void measure(long wantedBytes) throws IOException {
         long usable = usableBytes();
+        long missing = marginBytes + wantedBytes - usable;
+        if (missing >= 0 && reclaimer.test(missing + 1)) {
+            usable = usableBytes();
+        }
         capacity = new Capacity(store.totalBytes(root), usable, store.usedBytes(root));
         left.set(usable);
         records.measured(usable);

@@ -18,7 +18,8 @@ public enum FileKind {
     REMOTE_PAGE(14),
     REMOTE_FOOTER(15),
     CLUSTER_BACKUP(16),
-    REMOTE_CLAIM(20);
+    REMOTE_CLAIM(20),
+    KEPT_STATE(21);
 
     private final short id;
 

@@ -4,6 +4,7 @@ import io.mlog.records.AbortedTransaction;
 import io.mlog.storage.CleanerOffsetsFile;
 import io.mlog.storage.DirectoryMetadata;
 import io.mlog.storage.HighWatermarksFile;
+import io.mlog.storage.KeptState;
 import io.mlog.storage.RecoveryPointsFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
@@ -75,6 +76,7 @@ final class CheckpointDump {
             case REMOTE_PAGE -> "remote page";
             case REMOTE_FOOTER -> "remote footer";
             case CLUSTER_BACKUP -> "cluster backup";
+            case KEPT_STATE -> "kept state";
         };
     }
 
@@ -96,7 +98,22 @@ final class CheckpointDump {
             case CLEANER_OFFSETS -> CleanerOffsetsFile.decode(body).forEach(this::cleanerOffset);
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
             case JOURNAL_STATE -> journalState(JournalState.read(store, file));
+            case KEPT_STATE -> keptState(KeptState.decode(body));
         }
+    }
+
+    private void keptState(KeptState state) {
+        sink.accept(
+                DumpLine.of(
+                        "keptState",
+                        "logStartOffset",
+                        state.startOffset(),
+                        "highWatermark",
+                        state.committedOffset(),
+                        "exactEpoch",
+                        state.exactEpoch(),
+                        "outsideIsr",
+                        state.outsideIsr()));
     }
 
     private void journalState(JournalState state) {

@@ -150,7 +150,11 @@ final class LogAppender {
             old.seal();
             log.segments().add(next);
         } catch (NoSpaceException e) {
-            throw log.disk().exhausted();
+            if (!log.disk().reclaim(1)) {
+                throw log.disk().exhausted();
+            }
+            rollActive();
+            return;
         } catch (NoDescriptorException e) {
             throw e.retriable();
         } catch (IOException e) {
@@ -170,12 +174,17 @@ final class LogAppender {
             log.epochs(before);
             throw nothingWritten.retriable();
         } catch (IOException e) {
+            LeaderEpochs after = log.epochs();
             log.epochs(before);
             undo(active);
-            if (e instanceof NoSpaceException) {
+            if (!(e instanceof NoSpaceException)) {
+                throw log.health().fail("a write failed", e);
+            }
+            if (!log.disk().reclaim(batches.limit() - first)) {
                 throw log.disk().exhausted();
             }
-            throw log.health().fail("a write failed", e);
+            log.epochs(after);
+            write(active, batches.position(first), nowMs, before);
         }
     }
 

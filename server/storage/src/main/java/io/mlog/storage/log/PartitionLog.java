@@ -693,10 +693,15 @@ public final class PartitionLog {
 
     /** Makes everything durable and closes the files; the log cannot be used afterwards. */
     public void closeCleanly() {
+        flushForClosing();
+        close();
+    }
+
+    /** Saves the records, the producer state and the indexes of a log without further appends. */
+    public void flushForClosing() {
         snapshots.take(logEndOffset(), producers.deferredSnapshot());
         flush.flush();
         persistIndexes();
-        close();
     }
 
     /** Closes the files without making anything durable. */

@@ -1,0 +1,193 @@
+package io.mlog.storage;
+
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.storage.file.DescriptorWait;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.recovery.LogPosition;
+import io.mlog.storage.recovery.RecoveryPoint;
+import io.mlog.storage.segment.LeaderEpochs;
+import io.mlog.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns logs into {@link KeptDirectories} and back. A kept directory depends on neither the journal
+ * nor the checkpoints. Every step can be repeated after a failure or a crash:
+ *
+ * <pre>
+ * keep:       fsync the records, write the KeptState, rename, forget the checkpoints
+ * bring back: discard journal entries, write checkpoints, write the name file, rename;
+ *             then LogOpener truncates the log and deletes the KeptState
+ * </pre>
+ *
+ * <p>Any thread that may block; the caller orders the calls for one partition.
+ */
+public final class LogKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(LogKeeper.class);
+
+    private final FileStore store;
+    private final PartitionDirectories directories;
+    private final KeptDirectories kept;
+    private final Checkpoints checkpoints;
+    private final Journal journal;
+    private final JournalReplay replay;
+    private final Consumer<PartitionLog> retire;
+
+    /** A log that is not open, and that still has its partition's name. */
+    public record Closed(FoundPartition partition, KeptState state, boolean neverUsed) {}
+
+    LogKeeper(
+            FileStore store,
+            PartitionDirectories directories,
+            KeptDirectories kept,
+            Checkpoints checkpoints,
+            Journal journal,
+            JournalReplay replay,
+            Consumer<PartitionLog> retire) {
+        this.store = store;
+        this.directories = directories;
+        this.kept = kept;
+        this.checkpoints = checkpoints;
+        this.journal = journal;
+        this.replay = replay;
+        this.retire = retire;
+    }
+
+    /**
+     * Flushes and closes a log that takes no more appends.
+     *
+     * @param exactEpoch see {@link KeptState}
+     */
+    public Closed close(PartitionLog log, long highWatermark, int exactEpoch) {
+        FoundPartition partition =
+                new FoundPartition(log.topicPartition(), log.topicId(), log.directory());
+        boolean neverUsed = log.logEndOffset() == 0;
+        try {
+            if (!neverUsed) {
+                DescriptorWait.run(log::flushForClosing);
+            }
+        } catch (MlogException failure) {
+            LOG.warn("the kept log {} may be incomplete: {}", log.directory(), failure.reason());
+        }
+        RecoveryPoint point =
+                log.recoveryPoint().orElseGet(() -> checkpoints.recoveryPoint(partition.name()));
+        checkpoints.closed(log);
+        retire.accept(log);
+        LogPosition durable = point == null ? null : point.durable();
+        boolean sound = !log.isDamaged() && log.flushedOffset() >= highWatermark;
+        return new Closed(
+                partition,
+                new KeptState(
+                        log.logStartOffset(),
+                        durable,
+                        highWatermark,
+                        sound ? exactEpoch : KeptState.NOT_EXACT,
+                        false),
+                neverUsed);
+    }
+
+    /** Describes a log that was not opened since the start, by its checkpoints. */
+    public Closed closed(FoundPartition partition) {
+        checkpoints.notOpened(partition.name());
+        RecoveryPoint point = checkpoints.recoveryPoint(partition.name());
+        return new Closed(
+                partition,
+                new KeptState(
+                        point == null ? 0 : point.logStartOffset(),
+                        point == null ? null : point.durable(),
+                        checkpoints.savedHighWatermark(partition.name()),
+                        KeptState.NOT_EXACT,
+                        false),
+                false);
+    }
+
+    /** Makes a closed log a kept directory, durably. */
+    public void keep(Closed log) throws IOException {
+        FoundPartition partition = log.partition();
+        DescriptorWait.run(() -> {
+            if (store.exists(partition.directory())) {
+                replay.makeDurable(partition);
+                // An interrupted attempt, or an unfinished return, has left the better state.
+                if (KeptState.read(store, partition.directory()).equals(KeptState.NONE)) {
+                    log.state().write(store, partition.directory(), log.neverUsed());
+                }
+                kept.moveIn(partition);
+            }
+            directories.syncRoot();
+        });
+        checkpoints.gone(partition.name());
+    }
+
+    /** Deletes a closed log, durably. */
+    public void delete(Closed log) throws IOException {
+        FoundPartition partition = log.partition();
+        DescriptorWait.run(() -> {
+            if (store.exists(partition.directory())) {
+                directories.deleteMarked(directories.markDeleted(partition.directory()));
+            }
+        });
+        replay.forget(partition.name());
+        checkpoints.gone(partition.name());
+    }
+
+    /** Durably deletes the directories that were set aside and have one of these topic IDs. */
+    public void deleteSetAside(Predicate<TopicId> discarded) throws IOException {
+        DescriptorWait.run(() -> directories.deleteSetAside(discarded));
+    }
+
+    /**
+     * Writes the checkpoints for kept directories that are about to get these names. Calling it for
+     * many partitions before {@link #bringBack} saves a write for each.
+     */
+    public void expect(List<PartitionName> names) throws IOException {
+        Map<PartitionName, RecoveryPoint> points = new LinkedHashMap<>();
+        Map<PartitionName, Long> highWatermarks = new LinkedHashMap<>();
+        DescriptorWait.run(() -> {
+            for (PartitionName name : names) {
+                Path directory = kept.path(KeptDirectories.idOf(name));
+                KeptState state = KeptState.read(store, directory);
+                List<SegmentFiles> segments = SegmentFiles.list(store, directory, "");
+                boolean empty = segments.isEmpty();
+                points.put(
+                        name,
+                        new RecoveryPoint(
+                                name.topicId(),
+                                empty
+                                        ? new LogPosition(0, 0, 0)
+                                        : KeptLog.recoveryPoint(state, segments),
+                                empty ? 0 : KeptLog.startOffset(state, segments)));
+                highWatermarks.put(name, empty ? 0 : state.committedOffset());
+            }
+            checkpoints.adopt(points, highWatermarks);
+        });
+    }
+
+    /** Makes a kept directory the directory of a partition, which the caller then opens. */
+    public FoundPartition bringBack(PartitionName name) throws IOException {
+        return DescriptorWait.call(() -> {
+            Path directory = kept.path(KeptDirectories.idOf(name));
+            journal.discard(name);
+            replay.forget(name);
+            expect(List.of(name));
+            if (KeptState.read(store, directory).isAssembled()) {
+                // The file may lack epochs below the recovery point. Recovery rebuilds it.
+                store.delete(directory.resolve(LeaderEpochs.FILE));
+                store.syncDirectory(directory);
+            }
+            FoundPartition found = kept.moveOut(name);
+            directories.syncRoot();
+            return found;
+        });
+    }
+}
