@@ -25,6 +25,7 @@ import io.mlog.broker.security.MisspelledPrincipals;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.IsrProposalSender;
+import io.mlog.broker.topics.KeptUpkeep;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.MetadataReserve;
 import io.mlog.broker.topics.MetadataTopics;
@@ -338,6 +339,7 @@ final class BrokerStart {
     private void beforeRequests(Features features, FeatureContext broker) {
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         features.add(new LazyRegistry(broker, groups.service()));
+        features.add(new KeptUpkeep(broker));
         features.add(new MisspelledPrincipals(given.security()));
         features.add(new History(broker, given.requests(), groups));
     }

@@ -3,6 +3,7 @@ package io.mlog.broker.topics;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.FromImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinksImage;
@@ -99,6 +100,12 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
             }
         }
         return bytes;
+    }
+
+    /** Kept topics count against no limit of users; see {@link KeptUpkeep}. */
+    static long keptBytes(KeptTopic kept) {
+        return partitionBytes(kept.name(), kept.partitions().size() + kept.remote().size(), 1, 0)
+                + configBytes(kept.configs());
     }
 
     private static long sharedBytes(@Nullable TopicImage topic) {

@@ -4,6 +4,7 @@ import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptImage.Discarded;
 import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.LiveBrokers;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -114,6 +116,32 @@ final class KeptDecider {
                                                 .isShorterThan(RetentionPolicy.of(before, old)))
                                 .isPresent())
                 .toList();
+    }
+
+    /**
+     * A link creates a topic with its source's ID, which a kept topic can have. That one is
+     * discarded first, and the link repeats its step until the online brokers have deleted it.
+     *
+     * @return empty if the ID can be used now
+     */
+    static Optional<List<MetadataRecord>> release(MetadataImage image, TopicId id) {
+        if (image.kept().topics().containsKey(id)) {
+            return Optional.of(
+                    discard(image, new KeptStep.Discard(List.of(id), false, Long.MAX_VALUE)));
+        }
+        Discarded pending = image.kept().discarded().get(id);
+        LiveBrokers live = new LiveBrokers(image);
+        return pending != null
+                        && (pending.store() || pending.brokers().stream().anyMatch(live::isUnfenced))
+                ? Optional.of(List.of())
+                : Optional.empty();
+    }
+
+    /** Ends a discard that waits only for offline brokers, whose files become outdated replicas. */
+    static List<MetadataRecord> forget(MetadataImage image, TopicId id) {
+        return image.kept().discarded().containsKey(id)
+                ? List.of(new DiscardChanged(id, null))
+                : List.of();
     }
 
     /** A removed broker confirms nothing any more. */

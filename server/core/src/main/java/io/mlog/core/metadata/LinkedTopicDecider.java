@@ -4,6 +4,7 @@ import static io.mlog.core.metadata.LinkDecider.rejection;
 
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -43,12 +45,17 @@ final class LinkedTopicDecider {
             return List.of();
         }
         InternalTopics.refuse(step.name(), "a link cannot copy it");
+        Optional<List<MetadataRecord>> release = KeptDecider.release(image, step.topic());
+        if (release.isPresent()) {
+            return release.get();
+        }
+        List<MetadataRecord> ended = KeptDecider.forget(image, step.topic());
         List<MetadataRecord> records =
                 startingAbove(
                         image,
                         step.sourceEpoch(),
                         TopicDecider.create(
-                                RestoreDecider.unlessRestoring(image),
+                                RestoreDecider.unlessRestoring(ImageReplay.replay(image, ended)),
                                 new MetadataCommand.CreateTopic(
                                         step.name(),
                                         step.topic(),
@@ -56,6 +63,7 @@ final class LinkedTopicDecider {
                                         MetadataCommand.DEFAULT,
                                         List.of(),
                                         step.configs())));
+        records.addAll(ended);
         records.add(new LinkedTopicChanged(LinkedTopic.following(step.topic(), link)));
         return List.copyOf(records);
     }

@@ -6,8 +6,10 @@ import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.codec.ImageCodec;
+import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.command.MetadataCommand.ChangeKept;
 import io.mlog.core.metadata.command.MetadataCommand.ChangeLink;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.image.Link;
@@ -242,6 +244,14 @@ class LinkCommandsTest {
         PartitionImage deleted = cluster.topic("orders").partitions().get(1);
         cluster.done(new DeleteTopic("orders", ORDERS));
         done(ADD);
+        // The kept topic has the same ID, so the online brokers must delete their files first.
+        cluster.done(new ChangeKept(new KeptStep.Confirm(1, List.of(ORDERS))));
+        cluster.fence(3);
+        done(ADD);
+        assertThat(cluster.image().topicsByName()).isEmpty();
+        cluster.done(new ChangeKept(new KeptStep.Confirm(2, List.of(ORDERS))));
+        done(ADD);
+        assertThat(cluster.image().kept().discarded()).isEmpty();
         assertThat(cluster.topic("orders").partitions())
                 .allMatch(it ->
                         it.leaderEpoch() > deleted.leaderEpoch()
@@ -252,6 +262,7 @@ class LinkCommandsTest {
         done(ADD);
 
         assertThat(cluster.image().topicsByName()).isEmpty();
+        assertThat(cluster.image().kept().topic(ORDERS)).isPresent();
     }
 
     @Test

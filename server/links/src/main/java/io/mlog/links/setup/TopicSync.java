@@ -37,6 +37,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,6 +52,8 @@ import java.util.stream.Stream;
  * <p>Runs on the controller. Thread-safe, because every step can be repeated.
  */
 public final class TopicSync implements LinkTask {
+    private static final int DISCARD_ATTEMPTS = 20;
+    private static final long DISCARD_PAUSE_MS = 200;
     private static final int TOPICS_PER_COMMAND = 50;
 
     /** A full cluster rejects every further topic, so a run then ends early. */
@@ -289,6 +293,32 @@ public final class TopicSync implements LinkTask {
             changes.add(new Change(topic, steps));
         }
 
+        /** Repeats the creations whose topic IDs still belonged to deleted topics. */
+        private void addAfterDiscard(List<Change> batch) {
+            List<Change> waiting = batch.stream().filter(this::awaitsDiscard).toList();
+            for (int i = 0; i < DISCARD_ATTEMPTS && !waiting.isEmpty() && !isOutdated(); i++) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(DISCARD_PAUSE_MS));
+                LinkSteps.commit(
+                        context.log(), waiting.stream().flatMap(it -> it.steps.stream()).toList());
+                waiting = waiting.stream().filter(this::awaitsDiscard).toList();
+            }
+            for (Change change : waiting) {
+                found.put(
+                        change.topic.name(),
+                        "topic '%s' is copied when its deleted records are discarded: see 'mlog topic deleted'"
+                                .formatted(change.topic.name()));
+            }
+        }
+
+        private boolean awaitsDiscard(Change change) {
+            // The discard may be complete already, so its absence shows nothing.
+            TopicId id = change.topic.id();
+            MetadataImage now = context.log().image();
+            return change.steps.stream().anyMatch(LinkStep.AddTopic.class::isInstance)
+                    && now.topic(id).isEmpty()
+                    && !link.name().equals(now.links().deletedTopics().get(id));
+        }
+
         /** A command is atomic, so the topics of a rejected one are submitted separately. */
         private void commit(List<Change> batch) {
             if (isOutdated()) {
@@ -297,6 +327,7 @@ public final class TopicSync implements LinkTask {
             try {
                 LinkSteps.commit(
                         context.log(), batch.stream().flatMap(it -> it.steps.stream()).toList());
+                addAfterDiscard(batch);
             } catch (MlogException e) {
                 if (e.code().retriable()) {
                     throw e;

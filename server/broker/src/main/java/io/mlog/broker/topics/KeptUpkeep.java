@@ -1,0 +1,111 @@
+package io.mlog.broker.topics;
+
+import io.mlog.core.kept.KeptExpiry;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.FromImage;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.FeatureContext;
+import io.mlog.model.Plural;
+import io.mlog.services.Feature;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.RegisteredBudgets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs {@link KeptExpiry} on the controller while the metadata keeps anything. The entries use a
+ * part of the memory for partitions that live topics leave free, so they never cause a rejection.
+ * One round runs at a time, on the broker's timer.
+ */
+public final class KeptUpkeep implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(KeptUpkeep.class);
+    private static final long ROUND_MS = 1000;
+    private static final int SHARE_DIVISOR = 10;
+    private static final int MAX_NAMED = 10;
+
+    private final FeatureContext broker;
+    private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile boolean closed;
+
+    public KeptUpkeep(FeatureContext broker) {
+        this.broker = broker;
+    }
+
+    @Override
+    public void published(MetadataImage image) {
+        boolean keeps = !image.kept().topics().isEmpty() || !image.kept().discarded().isEmpty();
+        if (keeps && !closed && scheduled.compareAndSet(false, true)) {
+            broker.timer().after(ROUND_MS, this::round);
+        }
+    }
+
+    private void round() {
+        if (closed || !broker.quorum().quorumLeadership().leading()) {
+            next();
+            return;
+        }
+        MetadataImage image = broker.log().image();
+        long nowMs = broker.clock().millis();
+        KeptExpiry round =
+                KeptExpiry.of(
+                        image,
+                        broker.clock().stampMs(nowMs),
+                        broker.clock().limit(nowMs),
+                        roomBytes(image),
+                        MetadataFootprint::keptBytes);
+        if (!round.expired().isEmpty()) {
+            LOG.info("undelete-window-ms has passed, so discarding {}", named(round.expired()));
+        }
+        if (!round.displaced().isEmpty()) {
+            LOG.warn(
+                    "the memory for deleted topics is full, so discarding early {}",
+                    named(round.displaced()));
+        }
+        // The next round repeats what has failed.
+        var _ =
+                CompletableFuture.allOf(
+                                round.steps().stream()
+                                        .map(MetadataCommand.ChangeKept::new)
+                                        .map(broker.log()::submit)
+                                        .toArray(CompletableFuture<?>[]::new))
+                        .whenComplete((_, _) -> next());
+    }
+
+    private void next() {
+        scheduled.set(false);
+        published(broker.log().image());
+    }
+
+    private long roomBytes(MetadataImage image) {
+        long room = Long.MAX_VALUE;
+        for (BrokerImage each : image.brokers().values()) {
+            long share = MemoryKind.PARTITIONS.shareOf(RegisteredBudgets.bytesOf(each));
+            long free = share - footprint.of(image).bytesOn(each.id());
+            // A full cluster is where an operator deletes topics in a hurry, so a little is kept.
+            long reserve = share / SHARE_DIVISOR / SHARE_DIVISOR;
+            room = Math.min(room, Math.clamp(free, reserve, share / SHARE_DIVISOR));
+        }
+        return room;
+    }
+
+    private static String named(List<KeptTopic> entries) {
+        return "the kept records of %s: %s%s"
+                .formatted(
+                        Plural.of(entries.size(), "topic"),
+                        String.join(
+                                ", ",
+                                entries.stream().limit(MAX_NAMED).map(KeptTopic::name).toList()),
+                        entries.size() > MAX_NAMED ? ", ..." : "");
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

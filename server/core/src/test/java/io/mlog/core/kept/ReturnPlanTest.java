@@ -1,0 +1,109 @@
+package io.mlog.core.kept;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.kept.ReturnPlan.Range;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReturnPlanTest {
+    private static final TopicId ID = new TopicId(1, 2);
+
+    /** Broker 1 was the leader, and broker 3 was not in sync. */
+    private static final KeptTopic DELETED =
+            new KeptTopic(
+                    ID,
+                    "t",
+                    new KeptTopic.Deletion(),
+                    1,
+                    1,
+                    Map.of(),
+                    List.of(new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2), 1, 0, 0)),
+                    Map.of());
+
+    @Test
+    void theFormerLeaderReturnsExactlyTheCommittedRecords() {
+        ReturnPlan plan = deleted(Set.of(3), log(1, 120, 100, true), log(2, 110, 90, false));
+
+        assertThat(plan.isComplete()).isTrue();
+        assertThat(first(plan).holders().brokers()).containsExactly(1);
+        assertThat(first(plan).offsets()).isEqualTo(new Range(0, 100));
+    }
+
+    @Test
+    void anInSyncFollowerSufficesAndAnOutdatedOneNeverLeads() {
+        ReturnPlan plan = deleted(Set.of(1), log(2, 100, 90, false), log(3, 500, 40, false));
+
+        assertThat(plan.isComplete()).isTrue();
+        assertThat(first(plan).holders().brokers()).containsExactly(2);
+    }
+
+    @Test
+    void aPartitionWaitsForItsOfflineIsr() {
+        ReturnPlan plan = deleted(Set.of(1, 2), log(3, 500, 40, false));
+
+        assertThat(plan.isComplete()).isFalse();
+        assertThat(first(plan).holders().brokers()).containsExactly(1, 2);
+    }
+
+    @Test
+    void anOutdatedLogReturnsItsCommittedPartWhenNoOtherRemains() {
+        ReturnPlan plan = deleted(Set.of(), log(3, 500, 40, false));
+
+        assertThat(first(plan).holders().brokers()).containsExactly(3);
+        assertThat(first(plan).missing()).containsExactly(new Range(40, ReturnPlan.UNKNOWN));
+    }
+
+    @Test
+    void anInSyncLogThatHasLostCommittedRecordsIsNotTakenForComplete() {
+        ReturnPlan plan = deleted(Set.of(), log(2, 30, 30, false), log(3, 50, 40, false));
+
+        assertThat(plan.isComplete()).isFalse();
+        assertThat(first(plan).holders().brokers()).containsExactly(3);
+    }
+
+    @Test
+    void aPartitionWithoutAnyLogIsReportedAsLost() {
+        assertThat(first(deleted(Set.of())).missing())
+                .containsExactly(new Range(0, ReturnPlan.UNKNOWN));
+    }
+
+    @Test
+    void theBrokersWithTheMostOffsetsLeadAndTheRestIsNamed() {
+        List<KeptReplica> found =
+                List.of(
+                        piece(1, 0, 10),
+                        piece(2, 5, 40),
+                        piece(2, 50, 60),
+                        piece(3, 5, 40),
+                        piece(3, 50, 60));
+
+        ReturnPlan plan = ReturnPlan.of(null, found, Set.of());
+
+        assertThat(first(plan).holders().brokers()).containsExactly(2, 3);
+        assertThat(first(plan).missing()).containsExactly(new Range(0, 5), new Range(40, 50));
+    }
+
+    private static ReturnPlan deleted(Set<Integer> unreachable, KeptReplica... logs) {
+        return ReturnPlan.of(DELETED, List.of(logs), unreachable);
+    }
+
+    private static ReturnPlan.Partition first(ReturnPlan plan) {
+        return plan.partitions().getFirst();
+    }
+
+    private static KeptReplica log(int broker, long end, long committed, boolean exact) {
+        return new KeptReplica(
+                broker, ID, "t", 0, KeptReplica.Kind.DELETED, 0, end, committed, exact, 0, end);
+    }
+
+    private static KeptReplica piece(int broker, long start, long end) {
+        return new KeptReplica(
+                broker, ID, "t", 0, KeptReplica.Kind.CUT, start, end, start, false, 0, 1);
+    }
+}
