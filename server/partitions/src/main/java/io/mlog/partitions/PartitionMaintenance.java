@@ -175,7 +175,9 @@ public final class PartitionMaintenance implements FlushTarget {
                 replica.leads() ? settings.retentionMs() : -1,
                 settings.retentionBytes(),
                 highWatermark,
-                knowsLink() && !replica.link().isCopy() ? highWatermark : 0,
+                knowsLink() && !replica.link().isCopy()
+                        ? Math.min(highWatermark, replica.tiered().expirableEnd())
+                        : 0,
                 false);
     }
 

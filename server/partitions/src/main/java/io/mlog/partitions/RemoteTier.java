@@ -35,6 +35,11 @@ public interface RemoteTier {
 
     TierPolicy policy(String topic, TopicSettings settings);
 
+    /** Whether the objects that retention removes from this topic are kept for an undeletion. */
+    default boolean keepsExpired(TopicId topic) {
+        return false;
+    }
+
     /** Completes when {@link #log} shows the outcome. A change that does not apply is ignored. */
     CompletableFuture<Void> commit(RemoteChange change);
 

@@ -182,6 +182,22 @@ public final class TieredLog {
 
     // ---- deleting
 
+    /**
+     * Total retention stays below this offset. While the store keeps what a shortened retention
+     * removes, records are uploaded first, unless uploads fail and the disk would fill.
+     */
+    long expirableEnd() {
+        Uploads now = uploads;
+        return tier().keepsExpired(replica.topicId())
+                        && replica.leads()
+                        && policy().uploads()
+                        && !isKeptLocally()
+                        && now.problem().isEmpty()
+                        && !now.overdue()
+                ? remote().end()
+                : Long.MAX_VALUE;
+    }
+
     /** Whether local retention waits for a durable producer state. The partition's lock is held. */
     boolean needsProducerBase() {
         RemoteLog remote = remote();

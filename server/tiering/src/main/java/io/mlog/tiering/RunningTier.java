@@ -5,8 +5,10 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.metrics.Samples;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.Timer;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.backup.DiscardWatch;
 import io.mlog.tiering.backup.MetadataBackups;
 import io.mlog.tiering.identity.StoreChecks;
 import io.mlog.tiering.identity.StoreGuard;
@@ -188,6 +190,19 @@ final class RunningTier {
                 () -> {
                     if (leadsTheCluster()) {
                         checks.ifConfirmed(collector::start);
+                    }
+                });
+        DiscardWatch discards = new DiscardWatch();
+        Timer timer = context.threads().timer();
+        repeat(
+                DiscardWatch.TICK_MS,
+                DiscardWatch.TICK_MS,
+                () -> {
+                    if (discards.isDue(pointers.image(), timer.nowMs()) && leadsTheCluster()) {
+                        checks.ifConfirmed(() -> {
+                            backUp();
+                            collector.eraseDiscarded();
+                        });
                     }
                 });
         repeat(

@@ -155,6 +155,11 @@ public final class Tiering implements Feature, RemoteTier {
     }
 
     @Override
+    public boolean keepsExpired(TopicId topic) {
+        return pointers.keeperOf(topic) != null;
+    }
+
+    @Override
     public CompletableFuture<Void> commit(RemoteChange change) {
         return pointers.commit(change);
     }

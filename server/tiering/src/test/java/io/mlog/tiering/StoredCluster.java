@@ -2,11 +2,13 @@ package io.mlog.tiering;
 
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
@@ -14,13 +16,18 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.RestoreService;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
+import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.objects.DataObject;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.TransferBuffers;
+import io.mlog.tiering.restore.RestoreContext;
+import io.mlog.tiering.restore.Restorer;
 import io.mlog.tiering.write.ManifestDraft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +35,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /** The metadata of a cluster with one broker, and an in-memory store that other clusters share. */
@@ -125,6 +133,50 @@ public final class StoredCluster implements MetadataLog {
             throw refused.toException();
         }
         return result;
+    }
+
+    /** Deletes the topic, and ends the period in which it can be undeleted. */
+    public void deleteAndExpire() {
+        apply(new MetadataCommand.DeleteTopic(NAME.topic(), ID.topicId()));
+        if (image().kept().topic(ID.topicId()).isPresent()) {
+            apply(expiryOf(ID.topicId()));
+        }
+    }
+
+    static MetadataCommand expiryOf(TopicId kept) {
+        return new MetadataCommand.ChangeKept(
+                new KeptStep.Discard(List.of(kept), false, Long.MAX_VALUE));
+    }
+
+    /** Restores from the URL "store", on the caller's thread. */
+    public Restorer restorer(long deleteDelayMs) {
+        return new Restorer(
+                new RestoreContext(
+                        "store",
+                        new TieringSettings(
+                                true, 100, 1 << 20, deleteDelayMs, 1000, "_schemas"),
+                        objects,
+                        this,
+                        BackupCipher.NONE,
+                        new RestoreContext.Leaders() {
+                            @Override
+                            public RestoreService.Served served() {
+                                return new RestoreService.Served(0, List.of());
+                            }
+
+                            @Override
+                            public boolean isUnused(TopicImage topic) {
+                                return false;
+                            }
+                        },
+                        () -> {
+                            throw new IllegalStateException(
+                                    "there is no schema registry");
+                        },
+                        new MemoryBudget(MemoryBudget.forHeap(256L << 20)),
+                        Runnable::run,
+                        timer,
+                        new SplittableRandom(1)));
     }
 
     /** As when an operator restores an old copy of the data directory. */

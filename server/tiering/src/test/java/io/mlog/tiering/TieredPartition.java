@@ -131,7 +131,7 @@ final class TieredPartition implements MetadataLog {
     private final Queue<Runnable> downloads = new ArrayDeque<>();
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final MetadataMachine machine = new MetadataMachine(MetadataImage.EMPTY);
-    private final ObjectStore directory = new DirectoryObjectStore(files, STORE);
+    final ObjectStore directory = new DirectoryObjectStore(files, STORE);
     final HostedPartitions hosted = new HostedPartitions();
     final MemoryBudget memory = new MemoryBudget(200 << 20);
     final Tiering tiering;

@@ -257,11 +257,12 @@ class UploadsTest {
     }
 
     @Test
-    void theObjectsOfADeletedTopicStayForTheDelayAndAreThenCollected() throws IOException {
+    void theObjectsOfAnExpiredTopicStayForTheDelayAndAreThenCollected() throws IOException {
         TieredPartition log = new TieredPartition(Map.of());
         log.produce(10);
         log.pass(2 * DELETE_DELAY_MS);
         log.apply(new DeleteTopic("orders", TopicId.ZERO));
+        log.apply(StoredCluster.expiryOf(TieredPartition.TOPIC));
         log.partition.stop(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "deleted");
 
         log.pass(DELETE_DELAY_MS - 100);

@@ -48,6 +48,7 @@ final class RemoteDecider {
         Map<TopicIdPartition, RemoteLog> changed = new HashMap<>();
         Set<TopicIdPartition> rebuilt = new HashSet<>();
         Map<TopicId, Set<Integer>> truncated = new LinkedHashMap<>();
+        KeptLogsDraft kept = new KeptLogsDraft(image);
         List<MetadataRecord> records = new ArrayList<>();
         for (RemoteChange change : command.changes()) {
             TopicIdPartition partition = change.partition();
@@ -68,12 +69,17 @@ final class RemoteDecider {
                 records.add(nextEpoch(image, partition));
             }
             RemoteLog next = after(image, present, change);
-            if (!next.equals(present)) {
+            if (change instanceof RemoteChange.Deleted deleted) {
+                kept.delete(deleted);
+            }
+            if (!next.equals(present)
+                    && (!(change instanceof RemoteChange.Kept handOver) || kept.add(handOver))) {
                 changed.put(partition, next);
                 records.add(new RemoteLogChanged(partition, next));
             }
         }
         truncated.forEach((topic, done) -> records.add(withoutTruncations(image, topic, done)));
+        records.addAll(kept.records());
         return Decision.accept(records);
     }
 
@@ -144,6 +150,10 @@ final class RemoteDecider {
             case RemoteChange.Skipped skipped -> {
                 LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
                 yield present.skipping(skipped.gap());
+            }
+            case RemoteChange.Kept kept -> {
+                LevelDecider.require(image, MetadataLevel.KEPT_TOPICS);
+                yield after(image, present, kept.uploaded());
             }
             case RemoteChange.Deleted deleted -> present.startingAt(deleted.start());
             case RemoteChange.Uploaded uploaded -> {

@@ -13,7 +13,6 @@ import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicName;
 import java.util.ArrayList;
@@ -107,6 +106,11 @@ final class UndeleteDecider {
         Map<String, String> configs = new HashMap<>(kept.configs());
         if (kept.cause() instanceof KeptTopic.Retention) {
             configs.putAll(KEEP_ALL);
+            if (kept.remote().values().stream().anyMatch(log -> !log.isEmpty())) {
+                // The former configs may not serve remote records, and would then delete them.
+                configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
+                configs.replace(TopicConfigs.CLEANUP_POLICY, "delete");
+            }
         }
         return configs;
     }

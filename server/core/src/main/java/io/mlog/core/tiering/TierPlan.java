@@ -72,6 +72,29 @@ public final class TierPlan {
         if (isAllExpired(policy, remote, local, nowMs)) {
             return Step.DELETE_ALL;
         }
+        return nextInStore(policy, remote, local, nowMs);
+    }
+
+    /**
+     * The next step while an entry keeps what retention removes. Objects then leave only through a
+     * manifest, and no upload is delayed, because local retention waits for it.
+     */
+    public static Step nextWhileKeeping(
+            TierPolicy policy,
+            RemoteLog remote,
+            Local local,
+            @Nullable Rewrite rewrite,
+            long nowMs) {
+        if (rewrite != null) {
+            return nextOf(rewrite, policy, remote, local);
+        }
+        boolean waits = local.stableEnd() > firstWaiting(remote, local.start());
+        return policy.uploads() && waits && local.waitingMs() >= policy.uploadMs()
+                ? Step.UPLOAD
+                : nextInStore(policy, remote, local, nowMs);
+    }
+
+    private static Step nextInStore(TierPolicy policy, RemoteLog remote, Local local, long nowMs) {
         if (policy.uploads() && policy.keptLocally() && needsRewrite(remote, local)) {
             return Step.REWRITE;
         }

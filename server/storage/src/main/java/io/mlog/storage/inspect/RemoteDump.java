@@ -155,7 +155,9 @@ record RemoteDump(Function<ByteBuffer, List<DumpLine>> producers, Consumer<DumpL
                         "cluster",
                         extent.owner(),
                         "name",
-                        extent.name(),
+                        extent.lender() == null
+                                ? extent.name()
+                                : extent.name() + " of topic " + extent.lender(),
                         "baseOffset",
                         extent.base(),
                         "endOffset",

@@ -1,6 +1,9 @@
 package io.mlog.storage.remote;
 
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A range of offsets in the remote store: a data object, or a page that lists data objects.
@@ -12,6 +15,8 @@ import java.util.List;
  * @param footerBytes 0 for a page
  * @param firstUploadMs when the first of these records was uploaded, before any merge
  * @param uploadedMs when the last of these records was uploaded
+ * @param lender the topic in whose directory a borrowed data object is; null if the object is in
+ *     the directory of the partition that lists it. From metadata version 12.
  */
 public record Extent(
         String owner,
@@ -22,7 +27,52 @@ public record Extent(
         int footerBytes,
         long maxTimestampMs,
         long firstUploadMs,
-        long uploadedMs) {
+        long uploadedMs,
+        @Nullable TopicId lender) {
+    /** An object in the directory of the partition that lists it. */
+    public Extent(
+            String owner,
+            String name,
+            long base,
+            long end,
+            long bytes,
+            int footerBytes,
+            long maxTimestampMs,
+            long firstUploadMs,
+            long uploadedMs) {
+        this(
+                owner,
+                name,
+                base,
+                end,
+                bytes,
+                footerBytes,
+                maxTimestampMs,
+                firstUploadMs,
+                uploadedMs,
+                null);
+    }
+
+    /** The same object, for the manifest of a topic other than {@code topic}. */
+    public Extent lentBy(TopicId topic) {
+        return new Extent(
+                owner,
+                name,
+                base,
+                end,
+                bytes,
+                footerBytes,
+                maxTimestampMs,
+                firstUploadMs,
+                uploadedMs,
+                topic);
+    }
+
+    /** The partition in whose directory the object is, if {@code lister} lists it. */
+    public TopicIdPartition home(TopicIdPartition lister) {
+        return lender == null ? lister : new TopicIdPartition(lender, lister.partition());
+    }
+
 
     /**
      * Whether each extent has batches, and ends after the one before it and after {@code offset}.

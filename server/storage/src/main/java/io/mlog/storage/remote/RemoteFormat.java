@@ -20,7 +20,8 @@ import java.util.Optional;
 /**
  * Manifests, pages, footers and claims as bytes. Each is a {@link CheckedFile} whose body has the
  * fields of its record in their order, big-endian. A text is a length (2) and UTF-8, a list is a
- * count (4) and its elements, and a partition is its topic's name and its number (4).
+ * count (4) and its elements, and a partition is its topic's name and its number (4). An extent
+ * with a lender begins with an empty text and that topic ID (16).
  */
 public final class RemoteFormat {
     private RemoteFormat() {}
@@ -185,6 +186,12 @@ public final class RemoteFormat {
     }
 
     private static void put(Extent extent, DataOutputStream out) throws IOException {
+        TopicId lender = extent.lender();
+        if (lender != null) {
+            out.writeUTF("");
+            out.writeLong(lender.mostSignificantBits());
+            out.writeLong(lender.leastSignificantBits());
+        }
         out.writeUTF(extent.owner());
         out.writeUTF(extent.name());
         out.writeLong(extent.base());
@@ -197,8 +204,10 @@ public final class RemoteFormat {
     }
 
     private static Extent extent(DataInputStream in) throws IOException {
+        String first = in.readUTF();
+        TopicId lender = first.isEmpty() ? new TopicId(in.readLong(), in.readLong()) : null;
         return new Extent(
-                in.readUTF().intern(),
+                (lender == null ? first : in.readUTF()).intern(),
                 in.readUTF(),
                 in.readLong(),
                 in.readLong(),
@@ -206,7 +215,8 @@ public final class RemoteFormat {
                 in.readInt(),
                 in.readLong(),
                 in.readLong(),
-                in.readLong());
+                in.readLong(),
+                lender);
     }
 
     private static void put(Footer.Chunk chunk, DataOutputStream out) throws IOException {

@@ -4,10 +4,9 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.remote.Claim;
-import io.mlog.tiering.objects.Keys;
+import io.mlog.tiering.objects.Loans;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +31,7 @@ final class Claimant {
     private final List<Claim> unfinished;
     private final Map<TopicIdPartition, Set<Pinned>> pinned = new HashMap<>();
     private final Set<TopicId> topics;
+    private final Loans loans;
 
     private record Pinned(String owner, RemoteLog.Version version) {}
 
@@ -46,6 +46,7 @@ final class Claimant {
         this.claimedMs = files.claimedMs();
         this.unfinished = files.unfinishedOn(owners);
         this.topics = new HashSet<>(StoredLogs.topics(objects.store(), cluster));
+        this.loans = Loans.of(objects.store(), cluster);
         for (Claim claim : unfinished) {
             for (Claim.Log log : claim.logs()) {
                 if (log.leaderEpoch() >= 0) {
@@ -70,7 +71,11 @@ final class Claimant {
 
     /** Topic IDs are random, so only a restore gives two clusters the same one. */
     boolean sharesAnyOf(Set<TopicId> others) {
-        return topics.stream().anyMatch(others::contains);
+        return topics.stream().anyMatch(topic -> usesAnyOf(topic, others));
+    }
+
+    private boolean usesAnyOf(TopicId topic, Set<TopicId> others) {
+        return others.contains(topic) || loans.lendersOf(topic).stream().anyMatch(others::contains);
     }
 
     /** An interrupted restore reads its backup again. */
@@ -83,17 +88,42 @@ final class Claimant {
 
     /** Adds what this claimant uses of a partition. Fails if any of that is unknown. */
     void addTo(References.Builder used, TopicIdPartition partition) throws IOException {
+        addPinned(used, partition);
+        for (Claim claim : unfinished) {
+            for (TopicIdPartition borrower :
+                    Loans.of(objects.store(), claim.source()).borrowersOf(partition)) {
+                addPinned(used, borrower);
+            }
+        }
+        if (topics.contains(partition.topicId())) {
+            addListed(used, partition);
+        }
+        // Objects pass from a lender's manifests to a borrower's, so the loans are listed afterwards.
+        if (usesLender(partition.topicId())) {
+            for (TopicIdPartition borrower :
+                    Loans.of(objects.store(), cluster).borrowersOf(partition)) {
+                addListed(used, borrower);
+            }
+        }
+    }
+
+    private boolean usesLender(TopicId lender) {
+        return topics.contains(lender)
+                || loans.all().stream().anyMatch(loan -> loan.lender().equals(lender));
+    }
+
+    private void addPinned(References.Builder used, TopicIdPartition partition) throws IOException {
         for (Pinned each : pinned.getOrDefault(partition, Set.of())) {
-            used.add(each.owner, each.version);
+            used.add(each.owner, partition, each.version);
         }
-        if (!topics.contains(partition.topicId())) {
-            return;
-        }
+    }
+
+    private void addListed(References.Builder used, TopicIdPartition partition) throws IOException {
         // The claimant's own collector may delete a manifest between the listing and the read.
         for (int attempt = 1; ; attempt++) {
             try {
                 for (RemoteLog.Version version : manifests(partition)) {
-                    used.add(cluster, version);
+                    used.add(cluster, partition, version);
                 }
                 return;
             } catch (IOException failure) {
@@ -110,7 +140,7 @@ final class Claimant {
             return unfinished.getLast().bytes();
         }
         LongStream.Builder sizes = LongStream.builder();
-        for (TopicId topic : topics.stream().filter(theirTopics::contains).toList()) {
+        for (TopicId topic : topics.stream().filter(id -> usesAnyOf(id, theirTopics)).toList()) {
             for (TopicIdPartition partition :
                     StoredLogs.partitions(objects.store(), cluster, topic)) {
                 List<RemoteLog.Version> versions = manifests(partition);
@@ -131,14 +161,6 @@ final class Claimant {
     }
 
     private List<RemoteLog.Version> manifests(TopicIdPartition partition) throws IOException {
-        List<RemoteLog.Version> versions = new ArrayList<>();
-        objects.store()
-                .forEach(
-                        Keys.directory(cluster, partition),
-                        name ->
-                                Keys.versionOf(name)
-                                        .filter(version -> name.equals(Keys.manifest(version)))
-                                        .ifPresent(versions::add));
-        return versions;
+        return StoredLogs.manifests(objects.store(), cluster, partition);
     }
 }

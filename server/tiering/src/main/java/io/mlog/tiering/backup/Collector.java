@@ -5,8 +5,8 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
-import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Garbage;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -15,6 +15,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.objects.Keys;
+import io.mlog.tiering.objects.Loans;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,13 +37,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the objects that nothing refers to: replaced manifests, expired and merged data, what
- * failed or deposed leaders left, and deleted topics. No other code deletes a log's objects.
+ * failed or deposed leaders left, and deleted topics that are no longer kept. No other code deletes
+ * a log's objects. Only {@link Discards} do not wait for the delay.
  *
  * <p>Everything is judged in the <em>horizon</em>, the newest backup that is at least the deletion
  * delay old. What is garbage there is garbage in all later metadata. So every backup from the
@@ -84,6 +88,8 @@ public final class Collector {
     private final Claimants claimants;
     private final LostUploads lostUploads;
     private final AtomicBoolean surveying = new AtomicBoolean();
+    private final AtomicBoolean erasing = new AtomicBoolean();
+    private volatile Loans lastLoans = new Loans(List.of());
     private final AtomicLong rounds = new AtomicLong();
     private final AtomicBoolean warned = new AtomicBoolean();
 
@@ -149,6 +155,30 @@ public final class Collector {
                             }
                             busy.set(false);
                         });
+    }
+
+    /** Deletes the objects of discarded topics in the background, unless that is in progress. */
+    public void eraseDiscarded() {
+        if (erasing.compareAndSet(false, true)) {
+            workers.execute(() -> {
+                try {
+                    attempt(this::erase);
+                } finally {
+                    erasing.set(false);
+                }
+            });
+        }
+    }
+
+    private void erase() throws IOException {
+        List<Backup> backups = Backup.list(objects.store(), objects.cluster());
+        if (backups.isEmpty() || log.image().remote().isRestoring() || lostUploads.mayExist()) {
+            return;
+        }
+        if (backups.getLast().index() > log.appliedIndex()) {
+            throw wentBack("the backup " + backups.getLast().key());
+        }
+        new Discards(objects, log, claimants, inherited, this::sweep).erase(backups.getLast());
     }
 
     /** Brings {@link #claims} up to date in the background, and deletes nothing. */
@@ -241,7 +271,7 @@ public final class Collector {
             unknownSince.compute(
                     topic,
                     (id, since) ->
-                            now.topic(id).isPresent()
+                            StoredTopics.isKnown(now, id)
                                     ? null
                                     : since == null ? Long.valueOf(now.appliedIndex()) : since);
         }
@@ -297,13 +327,47 @@ public final class Collector {
         List<InheritedObjects.Owner> owners = inherited.owners(horizon);
         List<Backup> obsolete = new ArrayList<>(backups.subList(0, last));
         owners.forEach(owner -> obsolete.addAll(owner.backups()));
-        List<Claimant> others = deleteUnclaimed(obsolete, log.image());
+        MetadataImage now = log.image();
+        Loans loans = Loans.of(store, objects.cluster());
+        List<Erasure> erasures = Erasure.list(store, objects.cluster());
+        Set<TopicId> erased =
+                erasures.stream()
+                        .filter(each -> each.index() > horizon.appliedIndex())
+                        .map(Erasure::topic)
+                        .filter(id -> !StoredTopics.isKnown(now, id))
+                        .collect(Collectors.toSet());
+        Users others = new Users(deleteUnclaimed(obsolete, now), loans, horizon, now, erased);
         for (String unfinished : backups.get(last).unfinishedBefore(store)) {
             delete(unfinished);
         }
-        topics.forEach(topic -> plan(topic, horizon, others, work));
+        topics.stream()
+                .filter(topic -> !erased.contains(topic))
+                .forEach(topic -> plan(topic, horizon, others, work));
         for (InheritedObjects.Owner owner : owners) {
-            inherited.plan(owner, horizon, others, work);
+            inherited.plan(owner, others, work);
+        }
+        for (Erasure erasure : erasures) {
+            if (erasure.index() <= backups.getFirst().index()) {
+                work.add(() -> store.delete(erasure.key(objects.cluster())));
+            }
+        }
+        // This round's barrier has made known every borrower that an earlier round listed.
+        Loans earlier = lastLoans;
+        lastLoans = loans;
+        for (Loans.Loan loan : loans.all()) {
+            if (!StoredTopics.isKnown(horizon, loan.borrower())
+                    && !StoredTopics.isKnown(now, loan.borrower())
+                    && earlier.all().contains(loan)) {
+                work.add(() -> endIfUnused(loan));
+            }
+        }
+    }
+
+    /** An unfinished restore may still use the manifests of a borrower that is gone. */
+    private void endIfUnused(Loans.Loan loan) throws IOException {
+        ObjectStore store = objects.store();
+        if (StoredLogs.partitions(store, objects.cluster(), loan.borrower()).isEmpty()) {
+            store.delete(loan.key(objects.cluster()));
         }
     }
 
@@ -322,22 +386,23 @@ public final class Collector {
         return after;
     }
 
-    private void plan(TopicId id, MetadataImage horizon, List<Claimant> others, Queue<Work> work) {
-        TopicImage topic = horizon.topic(id).orElse(null);
-        if (topic == null) {
+    private void plan(TopicId id, MetadataImage horizon, Users others, Queue<Work> work) {
+        if (!StoredTopics.isKnown(horizon, id)) {
             if (unknownSince.getOrDefault(id, Long.MAX_VALUE) <= horizon.appliedIndex()) {
                 work.add(() -> deleteAll(id, others));
             }
             return;
         }
-        for (PartitionImage partition : topic.partitions()) {
+        for (PartitionImage partition : StoredTopics.writersOf(horizon, id)) {
             TopicIdPartition name = new TopicIdPartition(id, partition.partition());
-            RemoteLog remote = horizon.remote().of(name);
-            Long state = (long) remote.version().sequence() << 32 | partition.leaderEpoch();
+            RemoteLog remote = StoredTopics.logOf(horizon, name);
+            // A kept topic does not say in which epoch it will be undeleted.
+            int leaderEpoch = horizon.topic(id).isPresent() ? partition.leaderEpoch() : 0;
+            Long state = (long) remote.version().sequence() << 32 | leaderEpoch;
             if (!state.equals(collected.get(name))) {
                 work.add(() -> {
                     Sweep sweep = sweep(name, others);
-                    collect(name, remote, partition.leaderEpoch(), sweep);
+                    collect(name, remote, leaderEpoch, sweep);
                     if (sweep.isComplete()) {
                         collected.put(name, state);
                     }
@@ -393,7 +458,8 @@ public final class Collector {
     /** Whether the horizon may have the remote log of a deleted topic that had the same ID. */
     private boolean isLinkedAgain(TopicIdPartition partition, RemoteLog ofHorizon) {
         MetadataImage now = log.image();
-        return now.links().topic(partition.topicId()).isPresent()
+        return (now.links().topic(partition.topicId()).isPresent()
+                        || now.kept().returned().containsKey(partition.topicId()))
                 && isAhead(ofHorizon.version(), now.remote().of(partition).version());
     }
 
@@ -404,8 +470,9 @@ public final class Collector {
     private void requireNotAhead(TopicIdPartition partition, RemoteLog ofHorizon)
             throws IOException {
         MetadataImage now = log.image();
-        RemoteLog.Version present = now.remote().of(partition).version();
-        if (now.topic(partition.topicId()).isPresent() && isAhead(ofHorizon.version(), present)) {
+        RemoteLog.Version present = StoredTopics.logOf(now, partition).version();
+        if (StoredTopics.isKnown(now, partition.topicId())
+                && isAhead(ofHorizon.version(), present)) {
             throw wentBack("the backup of the remote log of " + partition);
         }
     }
@@ -417,7 +484,7 @@ public final class Collector {
                         + " is newer than this cluster's metadata, so the brokers run on old copies of their data directories: restore a new cluster with 'mlog cluster restore'");
     }
 
-    private void deleteAll(TopicId topic, List<Claimant> others) throws IOException {
+    private void deleteAll(TopicId topic, Users others) throws IOException {
         ObjectStore store = objects.store();
         for (TopicIdPartition partition : StoredLogs.partitions(store, objects.cluster(), topic)) {
             store.forEach(
@@ -425,7 +492,7 @@ public final class Collector {
         }
     }
 
-    private Sweep sweep(TopicIdPartition partition, List<Claimant> others) {
+    private Sweep sweep(TopicIdPartition partition, Users others) {
         RelinkedObjects relinked = new RelinkedObjects(objects, log::image, partition);
         int nameStart = Keys.directory(objects.cluster(), partition).length();
         return new Sweep(

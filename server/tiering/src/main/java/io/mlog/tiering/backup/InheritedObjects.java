@@ -3,6 +3,7 @@ package io.mlog.tiering.backup;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.remote.Claim;
@@ -152,26 +153,32 @@ final class InheritedObjects {
     }
 
     /** The owner's backups must be deleted first, because they refer to these objects. */
-    void plan(
-            Owner owner,
-            MetadataImage horizon,
-            List<Claimant> claimants,
-            Queue<Collector.Work> work)
-            throws IOException {
+    void plan(Owner owner, Users users, Queue<Collector.Work> work) throws IOException {
         for (TopicId topic : StoredLogs.topics(objects.store(), owner.cluster)) {
+            if (users.erased().contains(topic)) {
+                continue;
+            }
             work.add(() -> {
                 for (TopicIdPartition partition :
                         StoredLogs.partitions(objects.store(), owner.cluster, topic)) {
-                    work.add(() ->
-                            collect(owner, partition, horizon.remote().of(partition), claimants));
+                    work.add(() -> collect(owner, partition, users));
                 }
             });
         }
     }
 
-    private void collect(
-            Owner owner, TopicIdPartition partition, RemoteLog remote, List<Claimant> claimants)
-            throws IOException {
+    /** Deletes a discarded topic's objects, unless backups of the owner still refer to them. */
+    void erase(Owner owner, TopicId topic, Users users) throws IOException {
+        if (owner.backups.isEmpty()) {
+            for (TopicIdPartition partition :
+                    StoredLogs.partitions(objects.store(), owner.cluster, topic)) {
+                collect(owner, partition, users);
+            }
+        }
+    }
+
+    private void collect(Owner owner, TopicIdPartition partition, Users users) throws IOException {
+        RemoteLog remote = StoredTopics.logOf(users.horizon(), partition);
         String directory = Keys.directory(owner.cluster, partition);
         if (remote.version().equals(collected.get(directory))) {
             return;
@@ -186,6 +193,7 @@ final class InheritedObjects {
         Set<TopicIdPartition> kept =
                 unrestored.computeIfAbsent(owner.cluster, _ -> ConcurrentHashMap.newKeySet());
         if (owner.leftOut.contains(partition)
+                || users.loans().borrowersOf(partition).stream().anyMatch(owner.leftOut::contains)
                 || (restored.isPresent() && hasRecordsAfter(restored.get(), names))) {
             kept.add(partition);
             return;
@@ -199,7 +207,7 @@ final class InheritedObjects {
                                     && Keys.versionOf(name).orElseThrow().sequence()
                                             >= version.sequence()));
         }
-        Sweep sweep = new Sweep(objects, owner.cluster, partition, claimants, delete);
+        Sweep sweep = new Sweep(objects, owner.cluster, partition, users, delete);
         for (String name : names) {
             sweep.unused(name);
         }

@@ -5,7 +5,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RemoteLog.Version;
-import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
@@ -84,7 +84,8 @@ final class LostUploads {
         }
         Map<TopicIdPartition, Long> open = suspects == null ? storedPartitions() : suspects;
         MetadataImage image = images.get();
-        open.replaceAll((id, end) -> image.remote().of(id).end() >= end ? compare(id, image) : end);
+        open.replaceAll((id, end) -> 
+                StoredTopics.logOf(image, id).end() >= end ? compare(id, image) : end);
         open.values().removeIf(end -> end < 0);
         objects.confirm();
         suspects = open;
@@ -138,7 +139,7 @@ final class LostUploads {
      */
     private long compare(TopicIdPartition id, MetadataImage image) {
         try {
-            RemoteLog remote = image.remote().of(id);
+            RemoteLog remote = StoredTopics.logOf(image, id);
             Set<String> names = new HashSet<>();
             objects.store().forEach(Keys.directory(objects.cluster(), id), names::add);
             Set<Version> written = new HashSet<>();
@@ -204,8 +205,7 @@ final class LostUploads {
      */
     private static Optional<PartitionImage> knownAtRecovery(
             TopicIdPartition id, MetadataImage image) {
-        List<PartitionImage> all =
-                image.topic(id.topicId()).map(TopicImage::partitions).orElse(List.of());
+        List<PartitionImage> all = StoredTopics.writersOf(image, id.topicId());
         return id.partition() < all.size()
                 ? Optional.of(all.get(id.partition()))
                         .filter(each -> all.get(0).leaderEpoch() - each.leaderEpoch() < EPOCH_JUMP)

@@ -28,9 +28,9 @@ final class References {
     /** Reads the manifest and its pages. Blocks. */
     static References of(RemoteObjects objects, TopicIdPartition partition, RemoteLog remote)
             throws IOException {
-        Builder found = new Builder(objects, partition);
+        Builder found = new Builder(objects);
         if (remote.hasManifest()) {
-            found.add(objects.cluster(), remote.version());
+            found.add(objects.cluster(), partition, remote.version());
         }
         return found.build();
     }
@@ -43,40 +43,53 @@ final class References {
             Consumer<Extent> visitor)
             throws IOException {
         for (Extent page : manifest.pages()) {
-            retained(objects.page(partition, page).objects(), manifest).forEach(visitor);
+            retained(objects.page(partition, page).objects(), manifest.start()).forEach(visitor);
         }
-        retained(manifest.objects(), manifest).forEach(visitor);
+        retained(manifest.objects(), manifest.start()).forEach(visitor);
     }
 
-    private static Stream<Extent> retained(List<Extent> objects, Manifest manifest) {
-        return objects.stream().filter(object -> object.end() > manifest.start());
+    private static Stream<Extent> retained(List<Extent> objects, long start) {
+        return objects.stream().filter(object -> object.end() > start);
     }
 
     /** Combines manifests, which share most of their pages. One thread; blocks. */
     static final class Builder {
         private final RemoteObjects objects;
-        private final TopicIdPartition partition;
         private final LongStream.Builder found = LongStream.builder();
 
         /** The offset from which the objects of each page are added. */
         private final Map<Extent, Long> addedFrom = new HashMap<>();
 
-        Builder(RemoteObjects objects, TopicIdPartition partition) {
+        Builder(RemoteObjects objects) {
             this.objects = objects;
-            this.partition = partition;
         }
 
-        void add(String owner, RemoteLog.Version version) throws IOException {
+        /** Adds what a remote log of this cluster needs for the records that are not deleted. */
+        void addRecords(TopicIdPartition partition, RemoteLog log) throws IOException {
+            if (!log.isEmpty()) {
+                add(objects.cluster(), partition, log.version(), log.start());
+            }
+        }
+
+        void add(String owner, TopicIdPartition partition, RemoteLog.Version version)
+                throws IOException {
+            add(owner, partition, version, 0);
+        }
+
+        private void add(
+                String owner, TopicIdPartition partition, RemoteLog.Version version, long from)
+                throws IOException {
             Manifest manifest = objects.manifest(owner, partition, version);
+            long start = Math.max(from, manifest.start());
             found.add(hash(owner, manifest.name()));
             for (Extent page : manifest.pages()) {
-                if (manifest.start() < addedFrom.getOrDefault(page, Long.MAX_VALUE)) {
+                if (start < addedFrom.getOrDefault(page, Long.MAX_VALUE)) {
                     add(page);
-                    retained(objects.page(partition, page).objects(), manifest).forEach(this::add);
-                    addedFrom.put(page, manifest.start());
+                    retained(objects.page(partition, page).objects(), start).forEach(this::add);
+                    addedFrom.put(page, start);
                 }
             }
-            retained(manifest.objects(), manifest).forEach(this::add);
+            retained(manifest.objects(), start).forEach(this::add);
         }
 
         private void add(Extent object) {

@@ -2,18 +2,21 @@ package io.mlog.tiering.backup;
 
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Garbage;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.tiering.objects.Keys;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects the objects of a topic that was deleted and then linked again. It has its former ID and
- * directory, and its sequences start again, so older metadata takes its objects for garbage. One
+ * Protects the objects of a topic that was deleted and then linked again, or adopted from
+ * directories that were set aside. It has its former ID and directory, and its sequences start again, so older metadata takes its objects for garbage. One
  * use; blocks.
  */
 final class RelinkedObjects {
@@ -43,16 +46,15 @@ final class RelinkedObjects {
                                 .isEmpty());
     }
 
-    /** Null if no link can have created the partition. Its high epoch outlasts the link. */
+    /** Null unless a link or an undeletion created the partition. A high epoch outlasts a link. */
     private @Nullable Present load() throws IOException {
         MetadataImage image = images.get();
-        int epoch =
-                image.topic(partition.topicId())
-                        .filter(topic -> partition.partition() < topic.partitions().size())
-                        .map(topic -> topic.partitions().get(partition.partition()).leaderEpoch())
-                        .orElse(0);
-        RemoteLog remote = image.remote().of(partition);
+        List<PartitionImage> all = StoredTopics.writersOf(image, partition.topicId());
+        int index = partition.partition();
+        int epoch = index < all.size() ? all.get(index).leaderEpoch() : 0;
+        RemoteLog remote = StoredTopics.logOf(image, partition);
         return epoch < LinkedTopic.EPOCH_MARGIN
+                        && !image.kept().returned().containsKey(partition.topicId())
                 ? null
                 : new Present(remote, epoch, References.of(objects, partition, remote));
     }

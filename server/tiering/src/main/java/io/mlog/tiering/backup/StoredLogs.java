@@ -1,5 +1,6 @@
 package io.mlog.tiering.backup;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.remote.ObjectStore;
@@ -27,6 +28,19 @@ final class StoredLogs {
         return directories(store, Keys.topics(cluster) + topic + "/", "\\d{1,9}/").stream()
                 .map(name -> new TopicIdPartition(topic, Integer.parseInt(name)))
                 .toList();
+    }
+
+    /** The versions of the manifests in a partition's directory, in ascending order. */
+    static List<RemoteLog.Version> manifests(
+            ObjectStore store, String cluster, TopicIdPartition partition) throws IOException {
+        List<RemoteLog.Version> versions = new ArrayList<>();
+        store.forEach(
+                Keys.directory(cluster, partition),
+                name ->
+                        Keys.versionOf(name)
+                                .filter(version -> name.equals(Keys.manifest(version)))
+                                .ifPresent(versions::add));
+        return versions;
     }
 
     private static List<String> directories(ObjectStore store, String parent, String pattern)

@@ -5,15 +5,14 @@ import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.objects.Keys;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes the unused objects of one directory, except those that are claimed. One use; blocks. */
+/** Deletes the unused objects of one directory, except those with other users. One use; blocks. */
 final class Sweep {
     private final RemoteObjects objects;
     private final String owner;
     private final TopicIdPartition partition;
-    private final List<Claimant> claimants;
+    private final Users users;
     private final ObjectStore.Visitor delete;
     private @Nullable References claimed;
     private boolean complete = true;
@@ -22,12 +21,12 @@ final class Sweep {
             RemoteObjects objects,
             String owner,
             TopicIdPartition partition,
-            List<Claimant> claimants,
+            Users users,
             ObjectStore.Visitor delete) {
         this.objects = objects;
         this.owner = owner;
         this.partition = partition;
-        this.claimants = claimants;
+        this.users = users;
         this.delete = delete;
     }
 
@@ -42,20 +41,17 @@ final class Sweep {
 
     private boolean isClaimed(String name) throws IOException {
         // A restored cluster has manifests of its own.
-        if (name.endsWith(".manifest") && claimants.stream().noneMatch(Claimant::isRestoring)) {
+        if (name.endsWith(".manifest") 
+                && users.claimants().stream().noneMatch(Claimant::isRestoring)) {
             return false;
         }
         if (claimed == null) {
-            References.Builder used = new References.Builder(objects, partition);
-            for (Claimant claimant : claimants) {
-                claimant.addTo(used, partition);
-            }
-            claimed = used.build();
+            claimed = users.of(objects, partition);
         }
         return claimed.contains(owner, name);
     }
 
-    /** False if a later round must look again, because a claim may end. */
+    /** False if a later round must look again, because a claim or a loan may end. */
     boolean isComplete() {
         return complete;
     }

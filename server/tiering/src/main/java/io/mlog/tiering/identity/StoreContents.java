@@ -2,6 +2,7 @@ package io.mlog.tiering.identity;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.ObjectStore;
@@ -30,7 +31,7 @@ final class StoreContents {
 
     static String manifest(MetadataImage image, TopicIdPartition id) {
         return Keys.directory(image.clusterId(), id)
-                + Keys.manifest(image.remote().of(id).version());
+                + Keys.manifest(StoredTopics.logOf(image, id).version());
     }
 
     /** The partitions with the newest uploads. */
@@ -50,9 +51,13 @@ final class StoreContents {
     static boolean endangers(ObjectStore store, MetadataImage other, MetadataImage own)
             throws IOException {
         List<TopicIdPartition> deleted =
-                partitions(own)
+                Stream.concat(partitions(own), keptPartitions(own))
                         .filter(id ->
-                                !own.remote().of(id).isEmpty() && other.remote().of(id).isEmpty())
+                                !StoredTopics.logOf(own, id).isEmpty()
+                                        && (own.topic(id.topicId()).isPresent()
+                                                        ? other.remote().of(id)
+                                                        : StoredTopics.logOf(other, id))
+                                                .isEmpty())
                         .limit(MOST_MANIFESTS)
                         .toList();
         for (TopicIdPartition id : deleted) {
@@ -107,6 +112,13 @@ final class StoreContents {
             }
         }
         return false;
+    }
+
+    private static Stream<TopicIdPartition> keptPartitions(MetadataImage image) {
+        return image.kept().topics().values().stream()
+                .flatMap(topic ->
+                        topic.remote().keySet().stream()
+                                .map(index -> new TopicIdPartition(topic.id(), index)));
     }
 
     static Stream<TopicIdPartition> partitions(MetadataImage image) {

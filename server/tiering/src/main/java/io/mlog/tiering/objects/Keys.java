@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * CLUSTER_ID/cluster/INDEX-TIME.image
+ * CLUSTER_ID/erased/INDEX.TOPIC_ID
+ * CLUSTER_ID/loans/TOPIC_ID.TOPIC_ID
  * CLUSTER_ID/logs/TOPIC_ID/PARTITION/SEQUENCE-EPOCH-NONCE.manifest
  *                                    SEQUENCE-EPOCH-NONCE-OFFSET.data
  *                                    SEQUENCE-EPOCH-NONCE-OFFSET.page
@@ -30,6 +32,14 @@ public final class Keys {
         return cluster + "/cluster/";
     }
 
+    public static String erasures(String cluster) {
+        return cluster + "/erased/";
+    }
+
+    public static String loans(String cluster) {
+        return cluster + "/loans/";
+    }
+
     public static String topics(String cluster) {
         return cluster + "/logs/";
     }
@@ -39,7 +49,7 @@ public final class Keys {
     }
 
     public static String of(TopicIdPartition partition, Extent extent) {
-        return directory(extent.owner(), partition) + extent.name();
+        return directory(extent.owner(), extent.home(partition)) + extent.name();
     }
 
     public static String manifest(Version version) {

@@ -4,17 +4,20 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.Timer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The remote logs in the newest metadata, and the way to change them. The changes of all partitions
@@ -46,6 +49,14 @@ public final class RemotePointers {
 
     public RemoteLog of(TopicIdPartition partition) {
         return image.remote().of(partition);
+    }
+
+    /**
+     * The entry that keeps what retention removes from a topic, or null. It is at least as new as
+     * any metadata that this broker has applied to its replicas.
+     */
+    public @Nullable KeptTopic keeperOf(TopicId topic) {
+        return log.image().kept().retentionOf(topic).orElse(null);
     }
 
     public synchronized void follow(MetadataImage next) {

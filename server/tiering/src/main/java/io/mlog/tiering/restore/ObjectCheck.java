@@ -125,14 +125,15 @@ final class ObjectCheck {
         }
         want(manifest.objects(), log, wanted);
         for (Map.Entry<String, Set<String>> each : wanted.entrySet()) {
-            requireAll(Keys.directory(each.getKey(), log.id), each.getValue());
+            requireAll(each.getKey(), each.getValue());
         }
     }
 
-    private static void want(List<Extent> objects, Log log, Map<String, Set<String>> byOwner) {
+    private static void want(List<Extent> objects, Log log, Map<String, Set<String>> byDirectory) {
         for (Extent object : objects) {
             if (object.end() > log.remote.start()) {
-                byOwner.computeIfAbsent(object.owner(), _ -> new TreeSet<>()).add(object.name());
+                String directory = Keys.directory(object.owner(), object.home(log.id));
+                byDirectory.computeIfAbsent(directory, _ -> new TreeSet<>()).add(object.name());
             }
         }
     }

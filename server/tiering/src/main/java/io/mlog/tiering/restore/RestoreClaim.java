@@ -84,6 +84,14 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
                     "the backup %s was deleted before it could be claimed: run the command again to use a newer one"
                             .formatted(found.backup().key()));
         }
+        // It also marks the topics of a discard before it looks for claims.
+        if (!new StoredBackups(context).erasedAfter(found.backup()).equals(found.erased())) {
+            store.delete(key);
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "cluster %s has discarded records before they could be claimed: run the command again"
+                            .formatted(found.backup().cluster()));
+        }
     }
 
     static boolean isPossible(RestoreContext context) {

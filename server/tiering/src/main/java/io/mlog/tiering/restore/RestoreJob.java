@@ -14,15 +14,19 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.tiering.objects.Loans;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +84,7 @@ final class RestoreJob {
         rehearse(plan.topics());
         submit(plan.command(List.of(begin(context.log().image()))));
         LOG.info("restoring the cluster from the backup {}", plan.backup().key());
+        copyLoans();
         MetadataImage image = context.log().image();
         if (image.level() >= MetadataLevel.SAFEGUARDS) {
             submit(plan.raiseSchemaIds());
@@ -105,6 +110,24 @@ final class RestoreJob {
         warnings().forEach(warning -> LOG.warn("{}", warning));
         submit(plan.command(last));
         LOG.info("all topics of cluster {} are restored", plan.backup().cluster());
+    }
+
+    /** The restored manifests list the same borrowed objects as the source's. */
+    private void copyLoans() {
+        Set<TopicId> ids = plan.topics().stream().map(TopicImage::id).collect(Collectors.toSet());
+        try {
+            ObjectStore store = context.objects().store();
+            for (Loans.Loan loan : Loans.of(store, plan.backup().cluster()).all()) {
+                if (ids.contains(loan.borrower())) {
+                    loan.store(store, context.objects().cluster());
+                }
+            }
+        } catch (IOException failure) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the remote store has failed (%s): run the command again when it works"
+                            .formatted(failure.getMessage()));
+        }
     }
 
     /** The registry creates its topic before it knows whether it will store a schema. */

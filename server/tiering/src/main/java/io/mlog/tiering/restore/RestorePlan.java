@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -38,6 +39,7 @@ final class RestorePlan {
     private static final int SKIPPED_EPOCHS = 1_000_000;
 
     private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000;
+    private static final int MAX_NAMES = 5;
 
     private final StoredBackups.Found found;
     private final MetadataImage source;
@@ -129,7 +131,47 @@ final class RestorePlan {
     /** The part of the source's remote log that is restored. */
     RemoteLog logOf(TopicImage topic, int partition) {
         RemoteLog log = source.remote().of(topic.id(), partition);
-        return leftOut.contains(topic, partition) ? log.startingAt(log.end()) : log;
+        return leftOut.contains(topic, partition)
+                ? log.startingAt(log.end())
+                : withoutErased(topic, partition);
+    }
+
+    private RemoteLog withoutErased(TopicImage topic, int partition) {
+        RemoteLog log = source.remote().of(topic.id(), partition);
+        Map<Integer, RemoteLog> remaining = found.erased().get(topic.id());
+        if (remaining == null) {
+            return log;
+        }
+        RemoteLog later = remaining.get(partition);
+        return log.startingAt(later == null ? log.end() : Math.min(log.end(), later.start()));
+    }
+
+    private List<String> keptWarnings() {
+        List<String> warnings = new ArrayList<>();
+        for (TopicImage topic : topics) {
+            if (source.remote().of(topic.id()).entrySet().stream()
+                    .anyMatch(log -> !withoutErased(topic, log.getKey()).equals(log.getValue()))) {
+                warnings.add(
+                        "records of topic '%s' were discarded after this backup, and are not restored"
+                                .formatted(topic.name()));
+            }
+        }
+        List<String> kept =
+                source.kept().topics().values().stream()
+                        .filter(topic ->
+                                topic.remote().values().stream().anyMatch(log -> !log.isEmpty()))
+                        .map(KeptTopic::name)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        if (!kept.isEmpty()) {
+            warnings.add(
+                    "the deleted records that the source kept for 'mlog topic undelete' are not restored (%s%s)"
+                            .formatted(
+                                    String.join(", ", kept.stream().limit(MAX_NAMES).toList()),
+                                    kept.size() > MAX_NAMES ? ", ..." : ""));
+        }
+        return warnings;
     }
 
     /** Clients that outlive the source ignore metadata with a lower epoch than they have seen. */
@@ -227,6 +269,7 @@ final class RestorePlan {
                     "the topics that were cut over to cluster %s will be writable again, without the records written there"
                             .formatted(cluster));
         }
+        warnings.addAll(keptWarnings());
         warnings.addAll(groupStateWarnings());
         return warnings;
     }

@@ -1,20 +1,27 @@
 package io.mlog.tiering.restore;
 
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.model.TopicId;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.backup.Backup;
 import io.mlog.tiering.backup.BackupContents;
+import io.mlog.tiering.backup.Erasure;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -29,8 +36,14 @@ final class StoredBackups {
      * An intact backup.
      *
      * @param skipped the newer backups that are corrupt
+     * @param erased the topics of which a later discard has deleted objects, each with its remote
+     *     logs after that discard
      */
-    record Found(Backup backup, BackupContents contents, List<Backup> skipped) {}
+    record Found(
+            Backup backup,
+            BackupContents contents,
+            List<Backup> skipped,
+            Map<TopicId, Map<Integer, RemoteLog>> erased) {}
 
     StoredBackups(RestoreContext context) {
         this.context = context;
@@ -106,11 +119,32 @@ final class StoredBackups {
             Optional<BackupContents> contents = read(backup);
             contents = contents.isPresent() ? contents : read(backup);
             if (contents.isPresent()) {
-                return Optional.of(new Found(backup, contents.get(), skipped));
+                return Optional.of(new Found(backup, contents.get(), skipped, erasedAfter(backup)));
             }
             skipped.add(backup);
         }
         return Optional.empty();
+    }
+
+    /** Without an intact backup that has the discard, none of the topic's records are restored. */
+    Map<TopicId, Map<Integer, RemoteLog>> erasedAfter(Backup backup) throws IOException {
+        List<Erasure> erasures = new ArrayList<>(Erasure.list(store(), backup.cluster()));
+        erasures.removeIf(erasure -> erasure.index() <= backup.index());
+        if (erasures.isEmpty()) {
+            return Map.of();
+        }
+        long index = erasures.stream().mapToLong(Erasure::index).max().orElseThrow();
+        MetadataImage later = MetadataImage.EMPTY;
+        for (Backup each : Backup.list(store(), backup.cluster())) {
+            if (each.index() >= index && later.appliedIndex() < index) {
+                later = read(each).map(BackupContents::image).orElse(later);
+            }
+        }
+        Map<TopicId, Map<Integer, RemoteLog>> erased = new HashMap<>();
+        for (Erasure erasure : erasures) {
+            erased.put(erasure.topic(), StoredTopics.logsOf(later, erasure.topic()));
+        }
+        return erased;
     }
 
     private Optional<BackupContents> read(Backup backup) throws IOException {

@@ -27,7 +27,7 @@ final class Listing {
 
     /** A listing may be out of date, so false is no evidence of a loss. */
     boolean contains(Extent object) throws IOException {
-        String wanted = Keys.directory(object.owner(), partition);
+        String wanted = Keys.directory(object.owner(), object.home(partition));
         String name = object.name();
         if (!wanted.equals(directory)
                 || name.compareTo(after) <= 0

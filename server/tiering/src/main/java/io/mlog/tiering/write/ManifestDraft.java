@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ public final class ManifestDraft {
     private final ProducerStates producers;
     private final ReplayedProducers replay;
     private final TreeMap<Long, AbortedTransaction> aborting = new TreeMap<>();
+    private final List<Extent> expiredObjects = new ArrayList<>();
     private @Nullable Page firstPage;
 
     /** Objects that end at or below it are removed. */
@@ -240,6 +242,9 @@ public final class ManifestDraft {
         for (RemoteLog.Oldest oldest = oldest();
                 oldest.bytes() > 0 && expired.test(oldest, start, bytes);
                 oldest = oldest()) {
+            if (oldest.end() > start) {
+                expiredObjects.add(Objects.requireNonNull(first()));
+            }
             removedTo = oldest.end();
             start = Math.max(start, removedTo);
             bytes -= oldest.bytes();
@@ -247,6 +252,11 @@ public final class ManifestDraft {
             pages.subList(0, Extent.firstAfter(pages, removedTo)).clear();
             objects.subList(0, Extent.firstAfter(objects, removedTo)).clear();
         }
+    }
+
+    /** The objects that {@link #expire} has removed although not all their records were deleted. */
+    List<Extent> expiredObjects() {
+        return expiredObjects;
     }
 
     /** These pages are not read, because their records may have been deleted after their loss. */
@@ -260,12 +270,16 @@ public final class ManifestDraft {
         }
     }
 
-    RemoteLog.Oldest oldest() throws IOException {
+    private @Nullable Extent first() throws IOException {
         List<Extent> first = pages.isEmpty() ? objects : firstPage().objects();
-        if (first.isEmpty()) {
+        return first.isEmpty() ? null : first.get(Extent.firstAfter(first, removedTo));
+    }
+
+    RemoteLog.Oldest oldest() throws IOException {
+        Extent object = first();
+        if (object == null) {
             return RemoteLog.Oldest.NONE;
         }
-        Extent object = first.get(Extent.firstAfter(first, removedTo));
         return new RemoteLog.Oldest(
                 object.end(),
                 Math.toIntExact(object.bytes()),

@@ -2,6 +2,7 @@ package io.mlog.tiering.write;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicPartition;
 import io.mlog.partitions.TieredLog;
 import io.mlog.partitions.TieredLog.Missing;
 import io.mlog.records.BatchHeader;
@@ -336,6 +337,7 @@ public final class StoredRecords {
     private boolean uploadAgain(TieredLog replica, RemoteLog remote, Extent lost)
             throws IOException {
         if (!lost.owner().equals(objects.cluster())
+                || lost.lender() != null
                 || !replica.hasUploaded(remote, lost.base(), lost.end())) {
             return false;
         }
@@ -348,7 +350,9 @@ public final class StoredRecords {
                 held.add(read.records());
                 Upload.add(object, read, offset);
             }
-            if (!object.uploadAs(replica.name(), replica.id(), lost)) {
+            // Footers have the manifest's name, which stays if the topic is undeleted under another.
+            TopicPartition name = objects.manifest(replica.id(), remote.version()).partition();
+            if (!object.uploadAs(name, replica.id(), lost)) {
                 return false;
             }
             objects.countRepair();

@@ -1,5 +1,7 @@
 package io.mlog.tiering.write;
 
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
@@ -44,12 +46,14 @@ final class Upload {
     private long mergedAgeFromMs;
     private boolean expiredByAge;
     private boolean expiredBySize;
+    private @Nullable RemoteLog kept;
 
     /**
      * What the plan has seen and decided.
      *
      * @param version has the leader epoch in which the local log was looked at
      * @param rewrite present for {@link Step#REWRITE} and {@link Step#REPLACE}
+     * @param keeper the entry that keeps what retention removes, if there is one
      */
     record Task(
             Step step,
@@ -57,7 +61,8 @@ final class Upload {
             RemoteLog remote,
             TierPlan.Local local,
             RemoteLog.Version version,
-            @Nullable Rewrite rewrite) {
+            @Nullable Rewrite rewrite,
+            @Nullable KeptTopic keeper) {
 
         /** An estimate for the rate limit. */
         long bytes() {
@@ -99,16 +104,42 @@ final class Upload {
         if (task.policy.keptLocally() && draft.end() >= local.stableEnd()) {
             draft.startAt(local.start());
         }
-        long localBytes = task.policy.topic().retentionBytes() < 0 ? 0 : bytesFrom(draft.end());
+        boolean sized = task.policy.topic().retentionBytes() >= 0 || task.keeper != null;
+        long localBytes = sized ? bytesFrom(draft.end()) : 0;
         long deletionMs = context.deletionClock().limit(context.clock().millis());
         draft.expire((oldest, start, remoteBytes) ->
                 expires(oldest, start, remoteBytes + localBytes, deletionMs));
         boolean changed =
                 draft.isChanged() || !continues() || !draft.oldest().equals(task.remote.oldest());
-        return changed ? Optional.of(draft.write()) : Optional.empty();
+        if (!changed) {
+            return Optional.empty();
+        }
+        RemoteLog written = draft.write();
+        if (task.keeper != null && !draft.expiredObjects().isEmpty()) {
+            kept =
+                    new KeptObjects(context, partition.tiered(), task.keeper)
+                            .add(
+                                    draft.expiredObjects(),
+                                    task.remote.start(),
+                                    written.bytes() + localBytes,
+                                    task.version.leaderEpoch(),
+                                    deletionMs);
+        }
+        return Optional.of(written);
+    }
+
+    /** The change that commits the result of {@link #run}. */
+    RemoteChange change(RemoteLog written) {
+        RemoteChange.Uploaded uploaded = new RemoteChange.Uploaded(partition.tiered().id(), written);
+        return task.keeper == null || kept == null
+                ? uploaded
+                : new RemoteChange.Kept(uploaded, task.keeper.id(), kept);
     }
 
     private boolean expires(RemoteLog.Oldest oldest, long start, long totalBytes, long nowMs) {
+        if (task.keeper != null && task.rewrite != null) {
+            return oldest.end() <= start; // A draft is not committed, so it can hand nothing over.
+        }
         boolean expired = TierPlan.isExpired(task.policy, oldest, start, totalBytes, nowMs);
         if (expired && oldest.end() > start) {
             boolean overAge = task.policy.isOverAge(oldest.ageFromMs(), nowMs);

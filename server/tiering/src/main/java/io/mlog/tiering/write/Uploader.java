@@ -2,6 +2,7 @@ package io.mlog.tiering.write;
 
 import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
@@ -118,6 +119,11 @@ public final class Uploader {
         long nowMs = context.timer.nowMs();
         long wallMs = context.clock.millis();
         TierPolicy policy = tenure.partition.tiered().policy();
+        // After the policy, so that a shortened retention is never seen without its entry.
+        KeptTopic keeper =
+                policy.keptLocally()
+                        ? null
+                        : context.pointers.keeperOf(tenure.partition.tiered().id().topicId());
         RemoteLog remote = tenure.partition.tiered().remote();
         long limit = schedule.limit(tenure.partition, tenure.leaderEpoch);
         TierPlan.Local local = tenure.look(policy, remote, limit, nowMs, wallMs);
@@ -130,7 +136,7 @@ public final class Uploader {
         }
         long deletionMs = context.deletionClock.limit(wallMs);
         long outlivedEnd = tenure.outlivedEnd(policy, remote, nowMs, deletionMs);
-        if (outlivedEnd > remote.start()) {
+        if (outlivedEnd > remote.start() && keeper == null) {
             delete(tenure, remote, outlivedEnd, policy.retentionReason(true));
             return null;
         }
@@ -140,7 +146,10 @@ public final class Uploader {
                 && release(tenure, remote)) {
             return null;
         }
-        Step step = TierPlan.next(policy, remote, local, rewrite, deletionMs);
+        Step step =
+                keeper == null
+                        ? TierPlan.next(policy, remote, local, rewrite, deletionMs)
+                        : TierPlan.nextWhileKeeping(policy, remote, local, rewrite, deletionMs);
         if (step != Step.DELETE_ALL && tenure.partition.tiered().needsRewrite()) {
             step = TierPlan.nextOfRepair(remote, local, rewrite);
         } else if (step == Step.WAIT
@@ -171,7 +180,8 @@ public final class Uploader {
                 remote,
                 local,
                 new RemoteLog.Version(sequence, tenure.leaderEpoch, context.random.nextLong()),
-                step == Step.UPLOAD ? null : rewrite);
+                step == Step.UPLOAD ? null : rewrite,
+                keeper);
     }
 
     /**
@@ -271,12 +281,7 @@ public final class Uploader {
                         0,
                         () -> {
                             pace.count(upload.mergedBytes(), context.timer.nowMs());
-                            written(
-                                    tenure,
-                                    task,
-                                    written.orElse(null),
-                                    startedMs,
-                                    upload.deletionReason());
+                            written(tenure, task, written.orElse(null), startedMs, upload);
                         });
             } catch (IOException | RuntimeException failure) {
                 context.timer.after(0, () -> failed(tenure, failure));
@@ -289,7 +294,7 @@ public final class Uploader {
             Upload.Task task,
             @Nullable RemoteLog log,
             long startedMs,
-            String deletionReason) {
+            Upload upload) {
         pace.ended(false, context.timer.nowMs());
         if (log == null) {
             tenure.retry("", pace, context.timer.nowMs());
@@ -299,12 +304,12 @@ public final class Uploader {
         } else {
             commit(
                     tenure,
-                    new RemoteChange.Uploaded(tenure.partition.tiered().id(), log),
+                    upload.change(log),
                     now -> now.version().equals(log.version()),
                     () -> {
                         tenure.erasure.committed(task.step(), startedMs);
                         reportHole(tenure, task);
-                        logDeletion(tenure, task.remote(), log.start(), deletionReason);
+                        logDeletion(tenure, task.remote(), log.start(), upload.deletionReason());
                         if (task.step() == Step.REPLACE) {
                             tenure.rewriting(null);
                             tenure.partition.tiered().missing(null);

@@ -13,17 +13,13 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.RemoteLog;
-import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.MemoryBudget;
 import io.mlog.services.RestoreService;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.StoredCluster;
-import io.mlog.tiering.TieringSettings;
 import io.mlog.tiering.objects.Keys;
-import io.mlog.tiering.restore.RestoreContext;
 import io.mlog.tiering.restore.Restorer;
 import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
@@ -33,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Restores and collectors of several clusters in one store. The source has one data object. */
@@ -398,7 +393,7 @@ class ClaimsTest {
 
     @Test
     void aBackupFromASlowClockIsNotOldAtOnce() throws IOException {
-        source.cluster.apply(new MetadataCommand.DeleteTopic("orders", ID.topicId()));
+        source.cluster.deleteAndExpire();
         source.backUp(-Duration.ofDays(8).toMillis());
 
         source.collector.start();
@@ -408,7 +403,7 @@ class ClaimsTest {
 
     @Test
     void aBackupFromAFastClockDoesNotStallTheCollection() throws IOException {
-        source.cluster.apply(new MetadataCommand.DeleteTopic("orders", ID.topicId()));
+        source.cluster.deleteAndExpire();
         source.backUp(Duration.ofDays(8).toMillis());
 
         source.collector.start();
@@ -457,34 +452,7 @@ class ClaimsTest {
             cluster = new StoredCluster(id, this, level);
             collector =
                     new Collector(cluster.objects, cluster, Runnable::run, cluster.timer, DELAY_MS);
-            restorer =
-                    new Restorer(
-                            new RestoreContext(
-                                    "store",
-                                    new TieringSettings(
-                                            true, 100, 1 << 20, DELAY_MS, 1000, "_schemas"),
-                                    cluster.objects,
-                                    cluster,
-                                    BackupCipher.NONE,
-                                    new RestoreContext.Leaders() {
-                                        @Override
-                                        public RestoreService.Served served() {
-                                            return new RestoreService.Served(0, List.of());
-                                        }
-
-                                        @Override
-                                        public boolean isUnused(TopicImage topic) {
-                                            return false;
-                                        }
-                                    },
-                                    () -> {
-                                        throw new IllegalStateException(
-                                                "there is no schema registry");
-                                    },
-                                    new MemoryBudget(MemoryBudget.forHeap(256L << 20)),
-                                    Runnable::run,
-                                    cluster.timer,
-                                    new SplittableRandom(1)));
+            restorer = cluster.restorer(DELAY_MS);
         }
 
         /** The second request reports the job's failure, or takes over. */
@@ -516,7 +484,7 @@ class ClaimsTest {
         }
 
         void deleteTopic() throws IOException {
-            cluster.apply(new MetadataCommand.DeleteTopic("orders", ID.topicId()));
+            cluster.deleteAndExpire();
             collect();
         }
 

@@ -103,7 +103,7 @@ class CollectorTest {
         List<String> older = cluster.keys("older/");
         List<String> source = cluster.keys("source/");
         finish();
-        cluster.apply(new MetadataCommand.DeleteTopic("orders", ID.topicId()));
+        cluster.deleteAndExpire();
 
         collectAfterTheDelay();
 
@@ -133,7 +133,7 @@ class CollectorTest {
         finish();
         apply(new RestoreStep.TakeOver());
         collectAfterTheDelay();
-        cluster.apply(new MetadataCommand.DeleteTopic("orders", ID.topicId()));
+        cluster.deleteAndExpire();
 
         collectAfterTheDelay();
 

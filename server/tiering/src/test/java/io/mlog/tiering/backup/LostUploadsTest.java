@@ -99,7 +99,7 @@ final class LostUploadsTest {
         collect();
         assertOnlyTheLogRemains(3);
 
-        cluster.apply(new MetadataCommand.DeleteTopic("orders", ID.topicId()));
+        cluster.deleteAndExpire();
         collector = newCollector();
         collect();
 

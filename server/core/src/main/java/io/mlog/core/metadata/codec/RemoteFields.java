@@ -25,6 +25,7 @@ final class RemoteFields {
     private static final int BACKLOG_BYTES = 3 * Long.BYTES + Integer.BYTES;
     private static final int SKIPPED = 4;
     private static final int TRUNCATED = 5;
+    private static final int KEPT = 6;
 
     /** No start offset has this value. It precedes the gaps of a log, from metadata version 11. */
     private static final long GAPS = -1;
@@ -108,6 +109,12 @@ final class RemoteFields {
                             out.putByte(UPLOADED);
                             put(uploaded.log(), out);
                         }
+                        case RemoteChange.Kept kept -> {
+                            out.putByte(KEPT);
+                            put(kept.uploaded().log(), out);
+                            out.putTopicId(kept.entry());
+                            put(kept.log(), out);
+                        }
                         case RemoteChange.Deleted deleted -> {
                             out.putByte(DELETED);
                             out.putInt(deleted.leaderEpoch());
@@ -144,6 +151,11 @@ final class RemoteFields {
         return switch (kind) {
             case DELETED -> new RemoteChange.Deleted(partition, in.takeInt(), in.takeLong());
             case UPLOADED -> new RemoteChange.Uploaded(partition, takeLog(in));
+            case KEPT ->
+                    new RemoteChange.Kept(
+                            new RemoteChange.Uploaded(partition, takeLog(in)),
+                            in.takeTopicId(),
+                            takeLog(in));
             case RELEASED -> new RemoteChange.Released(partition, in.takeInt());
             case SKIPPED -> new RemoteChange.Skipped(partition, in.takeInt(), takeGap(in));
             case TRUNCATED -> new RemoteChange.Truncated(partition, in.takeInt());

@@ -336,6 +336,23 @@ public sealed interface MetadataCommand {
             }
         }
 
+        /**
+         * An upload whose manifest lacks objects that a shortened retention has removed, together
+         * with the next remote log of the entry that keeps them. Either both apply or neither. From
+         * metadata version 12.
+         */
+        record Kept(Uploaded uploaded, TopicId entry, RemoteLog log) implements RemoteChange {
+            @Override
+            public TopicIdPartition partition() {
+                return uploaded.partition();
+            }
+
+            @Override
+            public int leaderEpoch() {
+                return uploaded.leaderEpoch();
+            }
+        }
+
         /** The records below {@code start} are deleted. Needs no access to the store. */
         record Deleted(TopicIdPartition partition, int leaderEpoch, long start)
                 implements RemoteChange {}

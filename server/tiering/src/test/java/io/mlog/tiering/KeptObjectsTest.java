@@ -1,0 +1,318 @@
+package io.mlog.tiering;
+
+import static io.mlog.tiering.TieredPartition.DELETE_DELAY_MS;
+import static io.mlog.tiering.TieredPartition.TOPIC;
+import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.command.MetadataCommand.ChangeKept;
+import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
+import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.RestoreState;
+import io.mlog.core.tiering.StoredTopics;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.records.BatchHeader;
+import io.mlog.services.RestoreService;
+import io.mlog.tiering.backup.Backup;
+import io.mlog.tiering.backup.BackupCipher;
+import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.restore.Restorer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The objects of deleted topics and of shortened retentions, while they can be undeleted. */
+class KeptObjectsTest {
+    private static final Map<String, String> WRONG = Map.of("retention.ms", "7");
+    private static final Map<String, String> CORRECTED = Map.of("retention.ms", "-1");
+
+    private TieredPartition log = new TieredPartition(Map.of());
+
+    KeptObjectsTest() throws IOException {}
+
+    @Test
+    void aDeletedTopicKeepsItsObjectsAndGetsThemBackUnderAnotherName() throws IOException {
+        byte[] records = upload(3);
+        delete();
+        collect();
+
+        undelete(TOPIC);
+        collect();
+
+        assertThat(download(TOPIC)).isEqualTo(records);
+    }
+
+    @Test
+    void aDiscardDeletesTheObjectsWithoutTheDelayAndIsConfirmed() throws IOException {
+        upload(3);
+        delete();
+
+        discard(TOPIC);
+
+        assertThat(log.objects("")).isEmpty();
+        assertThat(StoredTopics.awaitingErasure(log.image())).isEmpty();
+        collect();
+        assertThat(keys("cluster/erased/")).isEmpty();
+    }
+
+    @Test
+    void aDiscardIsNotConfirmedUntilTheStoreWorks() throws IOException {
+        upload(1);
+        delete();
+        log.denied = key -> key.endsWith(".data");
+
+        discard(TOPIC);
+        assertThat(StoredTopics.awaitingErasure(log.image())).containsExactly(TOPIC);
+
+        log.denied = key -> false;
+        log.pass(3000);
+        assertThat(log.objects("")).isEmpty();
+        assertThat(StoredTopics.awaitingErasure(log.image())).isEmpty();
+    }
+
+    @Test
+    void aBackupFromBeforeADiscardIsRestoredWithoutTheDiscardedRecords() throws IOException {
+        upload(3);
+        OptionalLong before = newestBackup();
+        delete();
+        discard(TOPIC);
+
+        StoredCluster drill = new StoredCluster("drill", log.directory);
+        RestoreService.Status plan = drill.restorer(DELETE_DELAY_MS).plan(order(before));
+        assertThat(plan.incomplete()).isZero();
+        assertThat(plan.warnings()).anyMatch(text -> text.contains("'orders' were discarded"));
+
+        restore(drill, before);
+        assertThat(drill.image().remote().of(TOPIC, 0).start()).isEqualTo(3);
+    }
+
+    @Test
+    void aShortenedRetentionKeepsOldAndNewRecordsWithoutCopyingThem() throws IOException {
+        byte[] old = upload(3);
+        TopicId entry = shorten(WRONG);
+        byte[] later = log.produce(100);
+        log.timer.pass(10);
+        log.partition.maintenance().clean(); // Retention runs before the upload.
+        log.pass(2 * UPLOAD_MS);
+        collect();
+        assertThat(log.remote().start()).isEqualTo(4);
+
+        undelete(entry);
+
+        assertThat(download(entry)).isEqualTo(join(old, later));
+        assertThat(log.remote().start()).isEqualTo(4);
+        assertThat(keys("cluster/logs/" + entry + "/")).singleElement().asString().endsWith(".manifest");
+    }
+
+    @Test
+    void recordsThatFailedUploadsHaveLostLeaveAGapBetweenTheKeptOnes() throws IOException {
+        byte[] old = upload(1);
+        TopicId entry = shorten(WRONG);
+        log.uploadsFail = true;
+        upload(1);
+        assertThat(log.partition.log().logStartOffset()).isEqualTo(2);
+        log.uploadsFail = false;
+        byte[] later = log.produce(100);
+        collect();
+
+        assertThat(download(entry))
+                .startsWith(old)
+                .endsWith(later)
+                .hasSize(old.length + BatchHeader.SIZE + later.length);
+    }
+
+    @Test
+    void whatTheFormerRetentionAlsoRemovesIsNotKept() throws IOException {
+        log = new TieredPartition(Map.of("retention.ms", "20000"));
+        upload(1);
+        TopicId entry = shorten(WRONG);
+        log.pass(20_000);
+        byte[] recent = upload(1);
+        collect();
+
+        assertThat(download(entry)).isEqualTo(recent);
+        assertThat(log.objects(".data")).hasSize(1);
+    }
+
+    @Test
+    void deleteRecordsAlsoRemovesWhatWasKept() throws IOException {
+        upload(2);
+        byte[] rest = upload(1);
+        TopicId entry = shorten(WRONG);
+
+        var _ = log.records.deleteRecords(TieredPartition.NAME, 2, 1000);
+        collect();
+
+        assertThat(download(entry)).isEqualTo(rest);
+        assertThat(log.objects(".data")).hasSize(1);
+    }
+
+    @Test
+    void discardingARetentionEntryDeletesItsObjectsButNoLiveOne() throws IOException {
+        upload(2);
+        OptionalLong before = newestBackup();
+        TopicId entry = shorten(WRONG);
+        log.reconfigure(CORRECTED);
+        byte[] live = upload(1);
+
+        discard(entry);
+
+        assertThat(log.objects(".data")).hasSize(1);
+        assertThat(log.readAll()).isEqualTo(live);
+        assertThat(keys("cluster/logs/" + entry + "/")).isEmpty();
+        StoredCluster drill = new StoredCluster("drill", log.directory);
+        assertThat(drill.restorer(DELETE_DELAY_MS).plan(order(before)).incomplete()).isZero();
+        collect();
+        assertThat(keys("cluster/loans/")).isEmpty();
+    }
+
+    @Test
+    void theUndeletedRecordsOutliveTheTopicFromWhichTheyCame() throws IOException {
+        byte[] records = upload(2);
+        TopicId entry = shorten(WRONG);
+        undelete(entry);
+        log.reconfigure(CORRECTED);
+        upload(1);
+
+        delete();
+        discard(TOPIC);
+        collect();
+        assertThat(download(entry)).isEqualTo(records);
+        assertThat(log.objects("")).hasSize(2);
+
+        log.apply(new DeleteTopic("undeleted", entry));
+        discard(entry);
+        assertThat(keys("cluster/logs/")).isEmpty();
+    }
+
+    @Test
+    void aRestoredClusterProtectsTheObjectsThatAnUndeletedTopicHasBorrowed() throws IOException {
+        upload(2);
+        TopicId entry = shorten(WRONG);
+        undelete(entry);
+        delete();
+        collect();
+        StoredCluster drill = new StoredCluster("drill", log.directory);
+        RestoreService.Status plan =
+                drill.restorer(DELETE_DELAY_MS).plan(order(OptionalLong.empty()));
+        assertThat(plan.incomplete()).isZero();
+        restore(drill, OptionalLong.empty());
+
+        log.apply(new DeleteTopic("undeleted", entry));
+        discard(entry);
+        discard(TOPIC);
+        collect();
+        assertThat(log.objects(".data")).hasSize(2);
+
+        log.deleteBelow("drill/");
+        collect();
+        assertThat(keys("cluster/logs/")).isEmpty();
+    }
+
+    @Test
+    void aTakeOverKeepsBorrowedObjectsAndThoseOfDeletedTopicsThatWereNotRestored()
+            throws IOException {
+        upload(2);
+        TopicId entry = shorten(WRONG);
+        undelete(entry);
+        log.reconfigure(CORRECTED);
+        upload(1);
+        delete();
+        collect();
+        StoredCluster heir = new StoredCluster("heir", log.directory);
+        assertThat(heir.restorer(DELETE_DELAY_MS).plan(order(OptionalLong.empty())).warnings())
+                .anyMatch(text -> text.endsWith("are not restored (orders)"));
+        restore(heir, OptionalLong.empty());
+        RestoreState state = heir.image().remote().restore().orElseThrow();
+        heir.apply(
+                new MetadataCommand.Restore(
+                        "cluster", state.backupIndex(), List.of(new RestoreStep.TakeOver())));
+        Collector collector = new Collector(heir.objects, heir, Runnable::run, heir.timer, 0);
+        Backup.write(heir.store, heir.image(), heir.timer.millis(), BackupCipher.NONE);
+
+        collector.start();
+        assertThat(log.objects(".data")).hasSize(3);
+
+        collector.release("cluster");
+        collector.start();
+        assertThat(log.objects(".data")).hasSize(2);
+    }
+
+    /** Uploads one object for each record, and returns their batches. */
+    private byte[] upload(int objects) {
+        byte[] all = {};
+        for (int i = 0; i < objects; i++) {
+            all = join(all, log.produce(100));
+            log.uploadAndDropLocally();
+        }
+        return all;
+    }
+
+    private TopicId shorten(Map<String, String> configs) {
+        log.reconfigure(configs);
+        log.pass(UPLOAD_MS);
+        return log.image().kept().retentionOf(TOPIC).orElseThrow().id();
+    }
+
+    private void delete() {
+        log.apply(new DeleteTopic("orders", TOPIC));
+        log.partition.stop(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "deleted");
+    }
+
+    private void undelete(TopicId id) {
+        List<KeptStep.Holders> none = List.of(new KeptStep.Holders(List.of(), -1));
+        log.apply(new ChangeKept(new KeptStep.Undelete(id, "undeleted", none)));
+        assertThat(log.image().topic(id)).isPresent();
+    }
+
+    /** Lets far less time pass than the collector's delay. */
+    private void discard(TopicId id) {
+        log.apply(new ChangeKept(new KeptStep.Discard(List.of(id))));
+        log.pass(DELETE_DELAY_MS / 5);
+    }
+
+    private void collect() {
+        log.pass(4 * DELETE_DELAY_MS);
+    }
+
+    private OptionalLong newestBackup() throws IOException {
+        log.pass(UPLOAD_MS);
+        return OptionalLong.of(Backup.list(log.directory, "cluster").getLast().index());
+    }
+
+    private static RestoreService.Order order(OptionalLong backup) {
+        return new RestoreService.Order("store/cluster", backup, false, false, Set.of());
+    }
+
+    /** The second request reports a failure of the first. */
+    private static void restore(StoredCluster cluster, OptionalLong backup) throws IOException {
+        Restorer restorer = cluster.restorer(DELETE_DELAY_MS);
+        restorer.advance(order(backup));
+        restorer.advance(order(backup));
+    }
+
+    private byte[] download(TopicId topic) throws IOException {
+        TopicIdPartition id = new TopicIdPartition(topic, 0);
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        log.tiering.download(
+                id, StoredTopics.logOf(log.image(), id), batches -> all.writeBytes(batches.array()));
+        return all.toByteArray();
+    }
+
+    private List<String> keys(String directory) throws IOException {
+        return new StoredCluster("reader", log.directory).keys(directory);
+    }
+
+    private static byte[] join(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+    }
+}
