@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.DeletionProtection;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.HighWatermark;
@@ -325,6 +326,9 @@ final class ReplicaState {
         String readOnly = readOnly();
         if (readOnly != null) {
             throw new MlogException(ErrorCode.POLICY_VIOLATION, readOnly);
+        }
+        if (settings.topic().deletionProtection()) {
+            throw DeletionProtection.rejection(name.topic(), "its records cannot be deleted");
         }
         if (!settings.topic().delete()) {
             throw new MlogException(

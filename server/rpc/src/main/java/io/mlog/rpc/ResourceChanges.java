@@ -1,6 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.core.access.AccessEdit;
+import io.mlog.core.metadata.DeletionProtection;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
@@ -126,9 +127,10 @@ final class ResourceChanges {
         caller.requireClusterOrTopic(Operation.DELETE, topic);
         InternalTopics.refuse(topic, "it cannot be deleted");
         MetadataImage image = services.topics().metadata();
-        if (image.topic(topic).isEmpty()) {
-            throw TopicHandler.unknown(topic);
-        }
+        DeletionProtection.requireNone(
+                image,
+                image.topic(topic).orElseThrow(() -> TopicHandler.unknown(topic)),
+                "it cannot be deleted");
         if (!image.defaultsInEffect().deletesTopics()) {
             throw new MlogException(
                     ErrorCode.TOPIC_DELETION_DISABLED,

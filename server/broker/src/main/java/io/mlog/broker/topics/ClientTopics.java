@@ -231,6 +231,9 @@ public final class ClientTopics implements TopicService {
             Optional.ofNullable(configs.get(TopicConfigs.SCHEMA_VALIDATION))
                     .filter(value -> !value.equals(present.get(TopicConfigs.SCHEMA_VALIDATION)))
                     .ifPresent(this::checkValidation);
+            Optional.ofNullable(configs.get(TopicConfigs.DELETION_PROTECTION))
+                    .filter(value -> !value.equals(present.get(TopicConfigs.DELETION_PROTECTION)))
+                    .ifPresent(value -> checkProtection(topic, value));
             unknown.forEach(
                     keepUnknownConfigs.getAsBoolean()
                             ? ConfigNames::rejectNearMiss
@@ -292,6 +295,21 @@ public final class ClientTopics implements TopicService {
                                     checked,
                                     MetadataLevel.BALANCING,
                                     topics.metadata().level()));
+        }
+    }
+
+    /** An earlier metadata version would store the config and protect nothing. */
+    private void checkProtection(String topic, String value) {
+        if (TopicConfigs.known(TopicConfigs.DELETION_PROTECTION).check(value).equals("false")) {
+            return;
+        }
+        InternalTopics.refuse(topic, "it cannot be deleted, and needs no deletion.protection");
+        int level = topics.metadata().level();
+        if (level < MetadataLevel.KEPT_TOPICS) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "deletion.protection=true needs metadata version %d, but the cluster is at version %d: finish the upgrade of the cluster first"
+                            .formatted(MetadataLevel.KEPT_TOPICS, level));
         }
     }
 

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * The configs of a topic on a link's source, and which of them the local topic gets.
  *
  * <p>Effective values are copied, because the defaults differ: Kafka's retention of seven days
- * would otherwise become unlimited. Replication, throttling and tiering stay local decisions.
+ * would otherwise become unlimited. Replication, throttling, tiering and deletion protection stay
+ * local decisions.
  *
  * @param effective all values, including defaults
  * @param own the names that the topic sets itself
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
 public record SourceConfigs(Map<String, String> effective, Set<String> own) {
     private static final Pattern LOCAL =
             Pattern.compile(
-                    "min\\.insync\\.replicas|unclean\\..*|.*\\.throttled\\.replicas|remote\\..*|local\\..*");
+                    "min\\.insync\\.replicas|unclean\\..*|.*\\.throttled\\.replicas|remote\\..*|local\\..*|deletion\\.protection");
 
     /** Always stored, so that a change of this cluster's defaults deletes no records. */
     private static final Set<String> PINNED =

@@ -33,7 +33,11 @@ final class DefaultsDecider {
         if (image.topicsByName().isEmpty()) {
             command.values().forEach(agreed::putIfAbsent);
         }
-        return Decision.accept(agree(image, declared, agreed));
+        List<MetadataRecord> records = new ArrayList<>(agree(image, declared, agreed));
+        if (!isFirstOfRetention(image, command)) {
+            records.addAll(DeletionProtection.keepRetention(image, records));
+        }
+        return Decision.accept(records);
     }
 
     /** Marks the startup retention of each broker as unknown, until the broker has declared it. */

@@ -139,6 +139,12 @@ final class LinkDecider {
             if (linked.state() != LinkState.FOLLOWING) {
                 records.addAll(LinkedTopicDecider.nextEpochs(topic, 0));
             } else if (step.deleteFollowing()) {
+                if (DeletionProtection.covers(image, topic)) {
+                    // The request has not named the topic, and ACLs may hide it.
+                    throw rejection(
+                            "link '%s' copies a topic that has deletion.protection=true: first remove the protection, or keep the topics with a cutover or a failover"
+                                    .formatted(step.link()));
+                }
                 records.addAll(
                         TopicDecider.delete(
                                         image,

@@ -33,6 +33,7 @@ final class LinkTransitions {
     private final LinkedTopic linked;
     private final Optional<String> fencedBy;
     private final RemoteImage remote;
+    private final boolean isProtected;
 
     LinkTransitions(MetadataImage image, TopicId id) {
         TopicImage found = LinkedTopicDecider.existing(image, id);
@@ -46,6 +47,7 @@ final class LinkTransitions {
                                                 .formatted(found.name())));
         fencedBy = image.links().fencedBy(id);
         remote = image.remote();
+        isProtected = DeletionProtection.covers(image, found);
     }
 
     List<MetadataRecord> decide(LinkStep.Transition step) {
@@ -95,6 +97,9 @@ final class LinkTransitions {
 
     private LinkedTopic recopy(LinkStep.Recopy step) {
         require(linked.state() == FOLLOWING, "recopy");
+        if (isProtected && !step.partitions().isEmpty()) {
+            throw DeletionProtection.rejection(topic.name(), "a link cannot truncate its logs");
+        }
         if (step.partitions().values().stream()
                 .anyMatch(it -> it.offset() < 0 || it.saveFrom() < 0)) {
             throw new MlogException(

@@ -32,6 +32,9 @@ final class StoredConfigDecider {
             return Decision.accept(List.of());
         }
         ConfigsReplaced change = new ConfigsReplaced(owner, after);
+        if (owner.kind() == ConfigOwner.Kind.BROKER) {
+            DeletionProtection.checkSettings(image, change);
+        }
         return Decision.accept(
                 owner.equals(ConfigOwner.ALL_BROKERS)
                         ? DefaultsDecider.withEffects(image, change)

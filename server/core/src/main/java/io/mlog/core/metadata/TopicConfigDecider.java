@@ -84,6 +84,7 @@ final class TopicConfigDecider {
                         : wished;
         Map<String, String> after = checked(image, completed, fewestReplicas(topic));
         TopicImage changed = topic.withConfigs(after);
+        DeletionProtection.checkConfigs(image, topic, changed);
         List<MetadataRecord> records =
                 new ArrayList<>(RemoteDecider.reconfigure(image, topic, after));
         records.addAll(BacklogDecider.reconfigure(image, topic, changed));

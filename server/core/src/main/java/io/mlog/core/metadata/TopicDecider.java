@@ -118,6 +118,7 @@ final class TopicDecider {
                     "topic %s with id %s no longer exists; the topic with that name now has id %s"
                             .formatted(command.name(), command.expectedId(), topic.id()));
         }
+        DeletionProtection.requireNone(image, topic, "it cannot be deleted");
         LinkedTopicDecider.requireNoSwitch(image, topic, "topic '%s'".formatted(topic.name()));
         return new Decision.Accepted(
                 KeptDecider.deletion(image, topic), after -> new Outcome.Topic(topic));

@@ -4,8 +4,8 @@ import io.mlog.core.metadata.image.TopicConfig.Values;
 import java.util.List;
 
 /**
- * The configs that a topic may have: {@code flush}, {@code schema.validation}, and all of Apache
- * Kafka 4.4 with its defaults, except where the documentation says otherwise. What has no effect
+ * The configs that a topic may have: {@code deletion.protection}, {@code flush}, {@code
+ * schema.validation}, and all of Apache Kafka 4.4 with its defaults, except where the documentation says otherwise. What has no effect
  * here is kept and shown, so that tools which copy topics or set what their manuals say do their
  * work.
  */
@@ -63,6 +63,13 @@ final class TopicConfigTable {
                             "86400000",
                             "0 to 9223372036854775807 ms",
                             "How long a tombstone (a record with a null value) is kept after it is first compacted."),
+                    new TopicConfig(
+                                    TopicConfigs.DELETION_PROTECTION,
+                                    new Values.Flag(),
+                                    "false",
+                                    "true or false",
+                                    "Whether requests that delete the topic, delete its records or shorten its retention are rejected. Remove the protection in a separate request.")
+                            .since(MetadataLevel.KEPT_TOPICS),
                     since5(
                             "errors.deadletterqueue.group.enable",
                             new Values.Flag(),

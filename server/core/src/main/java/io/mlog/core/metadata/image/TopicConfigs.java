@@ -1,6 +1,7 @@
 package io.mlog.core.metadata.image;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * The table of topic configuration: every name, default, range and meaning. Names and values are
- * Kafka's where Kafka has them, so that its tools work; {@code flush} and {@code schema.validation}
- * are ours.
+ * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code
+ * flush} and {@code schema.validation} are ours.
  */
 public final class TopicConfigs {
     /** Age at which records may be deleted. */
@@ -104,6 +105,9 @@ public final class TopicConfigs {
     /** Whether disabling tiering may delete the remote records. */
     public static final String REMOTE_LOG_DELETE_ON_DISABLE = "remote.log.delete.on.disable";
 
+    /** Whether deleting the topic or its records, or shortening its retention, is rejected. */
+    public static final String DELETION_PROTECTION = "deletion.protection";
+
     /** When a record counts as durable. */
     public static final String FLUSH = "flush";
 
@@ -155,12 +159,15 @@ public final class TopicConfigs {
     }
 
     /**
-     * Earlier releases stored {@code schema.validation} with any value, and their commands must
-     * replay with the same result. So a broker checks that value before it submits a command.
+     * Earlier releases stored {@code schema.validation} and {@code deletion.protection} with any
+     * value, and their commands must replay with the same result. So a broker checks those values
+     * before it submits a command.
      */
     private static boolean isForeign(String name, int level) {
         return level >= MetadataLevel.ALL_CONFIGS
-                && (!BY_NAME.containsKey(name) || name.equals(SCHEMA_VALIDATION));
+                && (!BY_NAME.containsKey(name)
+                        || name.equals(SCHEMA_VALIDATION)
+                        || name.equals(DELETION_PROTECTION));
     }
 
     private static String checkForeign(String name, String value) {
@@ -208,6 +215,12 @@ public final class TopicConfigs {
     /** Whether a topic's own configs enable tiered storage. No broker default does. */
     public static boolean enablesTiering(Map<String, String> configs) {
         return "true".equals(configs.get(REMOTE_STORAGE_ENABLE));
+    }
+
+    /** Whether a topic sets {@code deletion.protection}. Coordinators must prune internal topics. */
+    public static boolean isProtected(TopicImage topic) {
+        return topic.configs().getOrDefault(DELETION_PROTECTION, "").trim().equalsIgnoreCase("true")
+                && !InternalTopics.contains(topic.name());
     }
 
     /** More than half of the copies: any two such sets have a copy in common. */

@@ -22,6 +22,7 @@ import java.util.Set;
  *     it
  * @param flush what an acknowledged record survives
  * @param validation what is checked of produced values
+ * @param deletionProtection whether requests to delete records are rejected
  */
 public record TopicSettings(
         long retentionMs,
@@ -36,7 +37,8 @@ public record TopicSettings(
         int minInsyncReplicas,
         Durability flush,
         Validation validation,
-        Remote remote) {
+        Remote remote,
+        boolean deletionProtection) {
 
     /**
      * How the topic uses the remote store. Kafka's values for "as another config" are resolved, and
@@ -133,7 +135,7 @@ public record TopicSettings(
                             .value());
         }
         boolean ownFlush = topic.configs().containsKey(TopicConfigs.FLUSH);
-        return new Parsing(values, ownFlush).settings();
+        return new Parsing(values, ownFlush).settings(TopicConfigs.isProtected(topic));
     }
 
     /**
@@ -142,7 +144,7 @@ public record TopicSettings(
      * @param ownFlush whether the topic itself sets {@code flush}
      */
     private record Parsing(Map<String, String> values, boolean ownFlush) {
-        TopicSettings settings() {
+        TopicSettings settings(boolean deletionProtection) {
             Set<String> policy = TopicConfig.items(text(TopicConfigs.CLEANUP_POLICY));
             return new TopicSettings(
                     number(TopicConfigs.RETENTION_MS),
@@ -175,7 +177,8 @@ public record TopicSettings(
                     Math.toIntExact(number(TopicConfigs.MIN_INSYNC_REPLICAS)),
                     flush(),
                     validation(),
-                    remote());
+                    remote(),
+                    deletionProtection);
         }
 
         private Remote remote() {
