@@ -14,6 +14,7 @@ import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListFindings;
+import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.Search;
 import io.mlog.services.Backlog;
 import io.mlog.services.Caller;
@@ -207,6 +208,19 @@ public final class Inspections {
     /** Adds up the size of each topic that the caller may see. */
     public CompletableFuture<DescribeLoad.Response> load(Caller caller) {
         return on(sums, () -> new LoadLookup(services, caller).run());
+    }
+
+    /** Estimates what changes would delete. Outdated metadata could hide a deletion. */
+    public CompletableFuture<PreviewChanges.Response> preview(
+            PreviewChanges.Request request, Caller caller) {
+        return services.topics()
+                .caughtUp()
+                .thenCompose(image ->
+                        on(
+                                lookups,
+                                () ->
+                                        new PreviewLookup(services.broker(), logs, image, request, caller, clock.millis())
+                                                .run()));
     }
 
     /** Turns the balancer's status into a response. */

@@ -7,6 +7,7 @@ import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.ListFindings;
+import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
 import io.mlog.services.Caller;
@@ -15,7 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * Search, DecodeRecords, EncodeValues, DescribeVolume, DescribeLag, DescribeLoad and ListFindings.
+ * Search, DecodeRecords, EncodeValues, DescribeVolume, DescribeLag, DescribeLoad, ListFindings and
+ * PreviewChanges.
  */
 record InspectionHandler(Inspections inspections) {
     void addTo(RequestHandlers requests) {
@@ -25,6 +27,7 @@ record InspectionHandler(Inspections inspections) {
                 .on(
                         DescribeVolume.Request.class,
                         answer((request, _) -> inspections.volume(request)))
+                .on(PreviewChanges.Request.class, answerLarge(inspections::preview))
                 .on(DescribeLag.Request.class, answer(inspections::lag))
                 .on(DescribeLoad.Request.class, answer((_, caller) -> inspections.load(caller)))
                 .on(ListFindings.Request.class, answer(inspections::findings));

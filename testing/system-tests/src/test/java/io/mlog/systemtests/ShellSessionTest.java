@@ -64,7 +64,7 @@ class ShellSessionTest {
         assertThat(declined.exit()).isOne();
         assertThat(declined.out())
                 .containsSubsequence(
-                        "deletes topic selected",
+                        "topic selected: all its records are deleted",
                         "Cluster: production at " + broker.address() + " (context prod)",
                         "[y/N]",
                         "nothing was changed");

@@ -6,15 +6,20 @@ import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.Terminal;
 import io.mlog.cli.terminal.TextFile;
 import io.mlog.client.AdminClient;
+import io.mlog.client.ChangePreview;
 import io.mlog.console.registry.Registry;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ListResources;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -85,20 +90,39 @@ public final class ApplyCommand implements Callable<Integer> {
 
     private int apply(Manifest manifest, AdminClient admin, Problems problems) {
         PrintWriter out = spec.commandLine().getOut();
+        manifest.cluster()
+                .flatMap(wanted -> mismatch(wanted, admin.describeCluster()))
+                .ifPresent(message -> problems.add(manifest.lineOf(Manifest.CLUSTER), message));
+        if (!problems.isEmpty()) {
+            return fail(problems, UNCHANGED);
+        }
         Plan plan = plan(manifest, admin, problems);
         Batches batches = new Batches(admin::alterResources);
         plan.validate(batches);
         if (!problems.isEmpty()) {
             return fail(problems, UNCHANGED);
         }
-        plan.lines().forEach(out::println);
+        Optional<ChangePreview> preview = plan.previewRequest().map(admin::previewChanges);
+        List<String> effects =
+                preview.filter(it -> !it.effects().isEmpty() || it.isRestricted())
+                        .map(ChangePreview::lines)
+                        .orElse(List.of());
+        // Effects that never required --yes, such as moving keys, are not part of the diff.
+        List<String> notices = plan.needsConfirmation() ? List.of() : effects;
+        (notices.isEmpty() && !effects.isEmpty()
+                        ? plan.lines(preview.orElseThrow())
+                        : plan.lines())
+                .forEach(out::println);
         String changes = Plural.of(plan.size(), "change");
         if (plan.size() == 0 || dryRun) {
+            confirmation.warn(notices);
             out.println(plan.size() == 0 ? "no changes" : "dry run: " + changes + " planned");
             return 0;
         }
-        if (plan.needsConfirmation()) {
-            if (!confirmation.ask(connect, admin)) {
+        if (plan.needsConfirmation() || !notices.isEmpty()) {
+            if (!(notices.isEmpty()
+                    ? confirmation.ask(connect, admin)
+                    : confirmation.warnAndAsk(connect, admin, notices))) {
                 return 1;
             }
             // The question may have been open for a long time.
@@ -129,6 +153,26 @@ public final class ApplyCommand implements Callable<Integer> {
         }
         out.println("applied " + changes);
         return 0;
+    }
+
+    /** IDs that differ only in letter case belong to different clusters, and names may too. */
+    private static Optional<String> mismatch(String wanted, DescribeCluster.Response cluster) {
+        List<String> names =
+                Stream.concat(cluster.clusterName().stream(), Stream.of(cluster.clusterId()))
+                        .toList();
+        return names.contains(wanted)
+                ? Optional.empty()
+                : Optional.of(
+                        "the file is for cluster '%s', but this cluster has %s and the ID '%s'%s: choose the file's cluster with --context or --brokers, or correct the file"
+                                .formatted(
+                                        wanted,
+                                        cluster.clusterName()
+                                                .map(name -> "the name '" + name + "'")
+                                                .orElse("no name"),
+                                        cluster.clusterId(),
+                                        names.stream().anyMatch(wanted::equalsIgnoreCase)
+                                                ? " (letter case matters)"
+                                                : ""));
     }
 
     private Plan plan(Manifest manifest, AdminClient admin, Problems problems) {

@@ -1,5 +1,6 @@
 package io.mlog.cli.apply;
 
+import io.mlog.services.RecordLoss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

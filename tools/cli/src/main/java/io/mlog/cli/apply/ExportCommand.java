@@ -9,7 +9,9 @@ import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +39,11 @@ public final class ExportCommand implements Callable<Integer> {
                             + " 'mlog apply --prune'. Can be repeated.")
     private List<String> prefixes = new ArrayList<>();
 
+    @Option(
+            names = "--with-cluster",
+            description = "Write the cluster's ID, so that no other cluster accepts the file.")
+    private boolean withCluster;
+
     @Override
     public Integer call() throws IOException {
         if (prefixes.stream().anyMatch(prefix -> prefix.isEmpty() || prefix.endsWith("*"))) {
@@ -47,10 +54,13 @@ public final class ExportCommand implements Callable<Integer> {
         }
         String text;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            text =
-                    YamlWriter.write(
-                            new Export(admin, prefixes, this::warn).document(),
-                            System.out.charset().equals(UTF_8));
+            Map<String, Object> document = new LinkedHashMap<>();
+            if (withCluster) {
+                // The cluster comes first, so that a truncated file still names it.
+                document.put(Manifest.CLUSTER, admin.describeCluster().clusterId());
+            }
+            document.putAll(new Export(admin, prefixes, this::warn).document());
+            text = YamlWriter.write(document, System.out.charset().equals(UTF_8));
         } catch (MlogException e) {
             throw Resources.explained(e);
         }

@@ -4,10 +4,15 @@ import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
 import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_STORAGE_ENABLE;
 
 import io.mlog.client.AdminClient;
+import io.mlog.client.ChangePreview;
 import io.mlog.config.BrokerConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.ListResources;
+import io.mlog.protocol.PartitionOffset;
+import io.mlog.protocol.PreviewChanges;
+import io.mlog.services.RecordLoss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,10 +23,15 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Finds the {@link RecordLoss} of one command's changes, in which an empty value is a reset. A
- * current limit that cannot be read counts as unlimited, and such a default counts as a risk.
+ * Finds the warnings for one command's changes, in which an empty value is a reset. They are the
+ * brokers' preview. If the brokers are too old for one, or ACLs hide it, they are the {@link
+ * RecordLoss} without any counts. A current limit that cannot be read then counts as unlimited, and
+ * such a default counts as a risk.
  */
 public record LossCheck(AdminClient admin) {
+    private static final String NO_PREVIEW =
+            "The brokers gave no preview, so the number of records is unknown. Assume that this cannot be undone.";
+
     /** The user may only alter, or the broker is offline or too old to list defaults. */
     private static final Set<ErrorCode> UNREADABLE =
             Set.of(
@@ -30,8 +40,54 @@ public record LossCheck(AdminClient admin) {
                     ErrorCode.BROKER_NOT_AVAILABLE,
                     ErrorCode.UNKNOWN_TYPE);
 
-    /** The reasons why changing a topic's configs can discard records. */
-    public List<String> ofTopic(String topic, Map<String, Optional<String>> changes) {
+    /** The warnings for a change of a topic. */
+    public List<String> of(AlterTopic.Request change) {
+        return previewOr(
+                PreviewChanges.Request.of(change),
+                "topic " + change.topic(),
+                () -> ofTopic(change.topic(), change.configs()));
+    }
+
+    /** The warnings for a change of settings, under mlog's or Kafka's names. */
+    public List<String> of(Optional<String> node, Map<String, Optional<String>> settings) {
+        return previewOr(
+                PreviewChanges.Request.ofSettings(node, settings),
+                "every topic that uses the default",
+                () -> ofSettings(node, settings));
+    }
+
+    /** The warnings for the deletion of a topic; empty if the broker is going to reject it. */
+    public List<String> ofDeletion(String topic, boolean permanently) {
+        return previewOr(
+                PreviewChanges.Request.ofDeletion(topic, permanently),
+                "topic " + topic,
+                () -> List.of("all its records are deleted"));
+    }
+
+    /** The same for the deletion of the records below an offset. */
+    public List<String> ofRecords(PartitionOffset before) {
+        return previewOr(
+                PreviewChanges.Request.ofRecords(List.of(before)),
+                "topic " + before.topic(),
+                () ->
+                        List.of(
+                                "the records of partition %d below offset %d are deleted"
+                                        .formatted(before.partition(), before.offset())));
+    }
+
+    private List<String> previewOr(
+            PreviewChanges.Request request, String subject, Supplier<List<String>> reasons) {
+        ChangePreview preview = admin.previewChanges(request);
+        if (!preview.lines().isEmpty() || (preview.isAvailable() && !preview.isRestricted())) {
+            return preview.lines();
+        }
+        List<String> losses = reasons.get();
+        return losses.isEmpty()
+                ? List.of()
+                : List.of("%s: %s. %s".formatted(subject, String.join("; ", losses), NO_PREVIEW));
+    }
+
+    private List<String> ofTopic(String topic, Map<String, Optional<String>> changes) {
         Map<String, String> before = new HashMap<>();
         read(() -> admin.describeTopic(topic).configs())
                 .orElse(List.of())
@@ -42,8 +98,7 @@ public record LossCheck(AdminClient admin) {
         return losses(before, changes, defaults);
     }
 
-    /** The same for settings, under mlog's or Kafka's names, and the topics that inherit them. */
-    public List<String> ofSettings(Optional<String> node, Map<String, Optional<String>> settings) {
+    private List<String> ofSettings(Optional<String> node, Map<String, Optional<String>> settings) {
         Map<String, Optional<String>> changes = new TreeMap<>();
         settings.forEach((name, value) ->
                 changes.put(TopicPlanner.configOf(BrokerConfigs.storedName(name)), value));

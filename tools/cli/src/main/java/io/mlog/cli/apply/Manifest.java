@@ -15,10 +15,12 @@ import java.util.Set;
  * What a file declares. Config values have no units.
  *
  * @param sections the line of each top-level key; only these kinds can be pruned
+ * @param cluster the ID or name of the only cluster that may apply the file
  * @param acls the line of each ACL
  */
 record Manifest(
         Map<String, Integer> sections,
+        Optional<String> cluster,
         Prefixes prefixes,
         Map<String, Value> settings,
         Map<String, Topic> topics,
@@ -27,6 +29,7 @@ record Manifest(
         Map<Acl, Integer> acls,
         Optional<String> schemaCompatibility,
         Map<String, Subject> subjects) {
+    static final String CLUSTER = "cluster";
     static final String PREFIXES = "prefixes";
     static final String SETTINGS = "settings";
     static final String TOPICS = "topics";

@@ -53,6 +53,7 @@ final class ManifestReader {
     private final Map<Acl, Integer> acls = new LinkedHashMap<>();
     private final Map<String, Manifest.Subject> subjects = new LinkedHashMap<>();
     private final Map<Path, String> schemaFiles = new HashMap<>();
+    private Optional<String> cluster = Optional.empty();
     private Optional<String> schemaCompatibility = Optional.empty();
 
     /** The paths of schema files start at the directory of {@code file}. */
@@ -68,6 +69,7 @@ final class ManifestReader {
                     Yaml root = YamlReader.read(text);
                     each(root.entries().values(), this::section);
                     root.allowOnly(
+                            Manifest.CLUSTER,
                             Manifest.SETTINGS,
                             Manifest.TOPICS,
                             Manifest.GROUPS,
@@ -79,6 +81,7 @@ final class ManifestReader {
                 });
         return new Manifest(
                 sections,
+                cluster,
                 new Prefixes(prefixes),
                 settings,
                 topics,
@@ -92,6 +95,7 @@ final class ManifestReader {
     private void section(Yaml section) {
         sections.put(section.key(), section.line());
         switch (section.key()) {
+            case Manifest.CLUSTER -> cluster(section);
             case Manifest.PREFIXES -> each(section.items(), this::prefix);
             case Manifest.SETTINGS ->
                     settings.putAll(configs(section.entries().values(), ConfigValues::ofSetting));
@@ -104,6 +108,14 @@ final class ManifestReader {
             case Manifest.SCHEMAS -> each(section.entries().values(), this::subject);
             default -> {}
         }
+    }
+
+    private void cluster(Yaml name) {
+        // An unset variable in a template must not turn the check off.
+        if (name.text().isBlank()) {
+            throw name.invalid("'cluster' is empty: write the ID or the name of the cluster");
+        }
+        cluster = Optional.of(name.text().strip());
     }
 
     private void prefix(Yaml prefix) {

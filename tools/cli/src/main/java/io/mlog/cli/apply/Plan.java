@@ -1,13 +1,21 @@
 package io.mlog.cli.apply;
 
 import io.mlog.cli.terminal.Printable;
+import io.mlog.client.ChangePreview;
 import io.mlog.model.Plural;
+import io.mlog.protocol.AlterResources.Action;
 import io.mlog.protocol.AlterResources.Change;
+import io.mlog.protocol.PreviewChanges;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** The changes that make a cluster match a file: collects, validates, prints and runs them. */
 final class Plan {
@@ -34,9 +42,19 @@ final class Plan {
      * One entry of the diff.
      *
      * @param warnings why the change needs confirmation
+     * @param losses further such reasons, which the brokers' preview replaces if it has them
      */
     record Entry(
-            int line, char sign, String resource, List<String> details, List<String> warnings) {}
+            int line,
+            char sign,
+            String resource,
+            List<String> details,
+            List<String> warnings,
+            List<String> losses) {
+        Entry(int line, char sign, String resource, List<String> details, List<String> warnings) {
+            this(line, sign, resource, details, warnings, List.of());
+        }
+    }
 
     private record Request(int line, String resource, Change change) {}
 
@@ -126,11 +144,46 @@ final class Plan {
 
     boolean needsConfirmation() {
         return (prune && undeclared > 0)
-                || entries().stream().anyMatch(each -> !each.warnings.isEmpty());
+                || entries().stream().anyMatch(each -> !each.warnings.isEmpty() || !each.losses.isEmpty());
     }
 
-    /** The diff. The warnings come last, where a long diff cannot hide them. */
+    /** The changes that can affect records; empty if there are none. */
+    Optional<PreviewChanges.Request> previewRequest() {
+        List<String> deleted = new ArrayList<>();
+        List<PreviewChanges.Alteration> altered = new ArrayList<>();
+        Map<String, Optional<String>> settings = new HashMap<>();
+        for (Change change : changes(checks)) {
+            if (change.action() == Action.DELETE_TOPIC) {
+                deleted.add(change.name());
+            } else if (change.action() == Action.ALTER_TOPIC) {
+                altered.add(
+                        new PreviewChanges.Alteration(
+                                change.name(), change.partitions(), change.configs()));
+            } else if (change.action() == Action.ALTER_CONFIGS && change.name().isEmpty()) {
+                settings.putAll(change.configs());
+            }
+        }
+        return deleted.isEmpty() && altered.isEmpty() && settings.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new PreviewChanges.Request(
+                                deleted, false, altered, List.of(), settings, Optional.empty()));
+    }
+
+    /** The diff without a preview, which stays the same while records arrive. */
     List<String> lines() {
+        return lines(List.of(), Set.of());
+    }
+
+    /** The diff with the brokers' preview. */
+    List<String> lines(ChangePreview preview) {
+        Set<String> previewed = new HashSet<>(Set.of("settings"));
+        preview.effects().forEach(effect -> previewed.add("topic " + effect.topic()));
+        return lines(preview.lines(), previewed);
+    }
+
+    /** The warnings come last, where a long diff cannot hide them. */
+    private List<String> lines(List<String> preview, Set<String> previewed) {
         List<String> lines = new ArrayList<>();
         for (Entry entry : entries()) {
             lines.add(entry.sign + " " + entry.resource);
@@ -146,9 +199,12 @@ final class Plan {
                                             "resource or config",
                                             "resources or configs")));
         }
+        preview.forEach(line -> lines.add("warning: " + line));
         for (Entry entry : entries()) {
-            entry.warnings.forEach(
-                    warning -> lines.add("warning: " + entry.resource + ": " + warning));
+            Stream.concat(
+                            entry.losses.stream().filter(_ -> !previewed.contains(entry.resource)),
+                            entry.warnings.stream())
+                    .forEach(warning -> lines.add("warning: " + entry.resource + ": " + warning));
         }
         return lines.stream().map(Printable::of).toList();
     }

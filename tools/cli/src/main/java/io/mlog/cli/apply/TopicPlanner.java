@@ -10,6 +10,7 @@ import io.mlog.model.ResourceType;
 import io.mlog.protocol.AlterResources.Action;
 import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.ListResources.Resource;
+import io.mlog.services.RecordLoss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -152,7 +153,7 @@ final class TopicPlanner {
                         .ofTopic();
         plan.add(
                 Plan.Stage.TOPICS,
-                new Plan.Entry(wanted.line(), '~', "topic " + name, details, losses),
+                new Plan.Entry(wanted.line(), '~', "topic " + name, details, List.of(), losses),
                 Change.ofTopic(
                         Action.ALTER_TOPIC,
                         name,
@@ -210,6 +211,7 @@ final class TopicPlanner {
                             '-',
                             "topic " + topic.name(),
                             List.of(),
+                            List.of(),
                             List.of("all its records are deleted")),
                     Change.of(Action.DELETE_TOPIC, topic.name(), Map.of()));
         } else {
@@ -235,7 +237,7 @@ final class TopicPlanner {
                         new RecordLoss(effective(topics.defaults(), own), effective(changed, own))
                                 .ofTopic();
         List<String> possible = lossesOf.apply(Map.of(CLEANUP_POLICY, "compact,delete"));
-        List<String> warnings = new ArrayList<>();
+        List<String> losses = new ArrayList<>();
         for (String loss : possible) {
             List<String> affected =
                     remaining.entrySet().stream()
@@ -243,7 +245,7 @@ final class TopicPlanner {
                             .map(Map.Entry::getKey)
                             .toList();
             if (!affected.isEmpty()) {
-                warnings.add(
+                losses.add(
                         "%s (%s: %s%s)"
                                 .formatted(
                                         loss,
@@ -254,14 +256,15 @@ final class TopicPlanner {
                                         affected.size() > MAX_NAMED_TOPICS ? ", ..." : ""));
             }
             if (topics.restricted()) {
-                warnings.add(loss + " (topics that ACLs may hide from you)");
+                losses.add(loss + " (topics that ACLs may hide from you)");
             }
         }
         Manifest.Value declared = file.settings().get(name);
         ConfigDiff diff = settings.only(name);
-        if (!remaining.isEmpty() || topics.restricted()) {
-            warnings.addAll(diff.loss(startupSettings).ofSettings());
-        }
+        List<String> warnings =
+                !remaining.isEmpty() || topics.restricted()
+                        ? diff.loss(startupSettings).ofSettings()
+                        : List.of();
         boolean restricts =
                 !possible.isEmpty() || BLOCKING.contains(name + "=" + newDefaults.get(config));
         plan.add(
@@ -271,7 +274,8 @@ final class TopicPlanner {
                         '~',
                         "settings",
                         diff.lines(),
-                        warnings),
+                        warnings,
+                        losses),
                 Change.of(Action.ALTER_CONFIGS, "", diff.edits()));
     }
 

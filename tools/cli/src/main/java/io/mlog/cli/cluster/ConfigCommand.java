@@ -12,7 +12,6 @@ import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.text.Unit;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -135,8 +134,8 @@ public final class ConfigCommand implements Callable<Integer> {
                 .forEach((name, value) ->
                         wanted.put(name, Optional.of(value).filter(text -> !text.isEmpty())));
         if (whose.group.isEmpty()
-                && confirmation.isInteractive(connect)
-                && !acceptsLoss(admin, wanted)) {
+                && !confirmation.warnAndAsk(
+                        connect, admin, new LossCheck(admin).of(whose.node, wanted))) {
             return 1;
         }
         AlterConfigs.Response changed =
@@ -156,15 +155,5 @@ public final class ConfigCommand implements Callable<Integer> {
                 "configs",
                 new TreeMap<>(changed.configs()));
         return 0;
-    }
-
-    private boolean acceptsLoss(AdminClient admin, Map<String, Optional<String>> wanted) {
-        List<String> losses = new LossCheck(admin).ofSettings(whose.node, wanted);
-        return losses.isEmpty()
-                || confirmation.askIfInteractive(
-                        connect,
-                        admin,
-                        "In every topic that uses the default, %s."
-                                .formatted(String.join("; ", losses)));
     }
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
         name = "finish-upgrade",
         description = {
             "Raise a metadata version that max-metadata-version holds back.",
-            "Afterwards the brokers cannot be rolled back. The command sets max-metadata-version for all brokers, so the next upgrade is held too."
+            "This is final: afterwards the brokers cannot be rolled back. The command sets max-metadata-version for all brokers, so the next upgrade is held too."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -38,8 +38,10 @@ public final class FinishUpgradeCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             List<DescribeCluster.Node> nodes = admin.describeCluster().nodes();
             int version = commonVersion(nodes);
-            if (!confirmation.askIfInteractive(
-                    connect, admin, "After this, the brokers cannot be rolled back.")) {
+            String warning =
+                    "finishing the upgrade is final: once the cluster has metadata version %d, the brokers cannot be rolled back to a release that lacks it."
+                            .formatted(version);
+            if (!confirmation.warnAndAsk(connect, admin, List.of(warning))) {
                 return 1;
             }
             set(admin, Optional.empty(), Optional.of(Integer.toString(version)));

@@ -7,6 +7,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +72,22 @@ public final class Confirmation {
         }
         say(consequence);
         return prompt(cluster(connect, admin), this::readLineInTime);
+    }
+
+    /**
+     * Prints the preview of a change as warnings, also in a script, and asks as {@link
+     * #askIfInteractive} does. An empty preview needs no confirmation.
+     */
+    public boolean warnAndAsk(BrokerOptions connect, AdminClient admin, List<String> preview) {
+        warn(preview);
+        return preview.isEmpty()
+                || !isInteractive(connect)
+                || prompt(cluster(connect, admin), this::readLineInTime);
+    }
+
+    /** Prints the preview of a change as warnings. */
+    public void warn(List<String> preview) {
+        preview.forEach(line -> say("warning: " + line));
     }
 
     /** Whether {@link #askIfInteractive} asks, for a consequence that takes a request to find. */

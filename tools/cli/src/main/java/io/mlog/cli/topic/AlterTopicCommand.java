@@ -8,7 +8,6 @@ import io.mlog.client.AdminClient;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.services.text.Unit;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -65,13 +64,12 @@ final class AlterTopicCommand implements Callable<Integer> {
                 .forEach((config, value) ->
                         changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (confirmation.isInteractive(connect) && !acceptsLoss(admin, name, changes)) {
+            AlterTopic.Request request =
+                    new AlterTopic.Request(name, CreateTopicCommand.number(partitions), changes);
+            if (!confirmation.warnAndAsk(connect, admin, new LossCheck(admin).of(request))) {
                 return 1;
             }
-            AlterTopic.Response altered =
-                    admin.alterTopic(
-                            new AlterTopic.Request(
-                                    name, CreateTopicCommand.number(partitions), changes));
+            AlterTopic.Response altered = admin.alterTopic(request);
             output.tell(
                     TopicText.altered(altered),
                     "topic",
@@ -83,16 +81,5 @@ final class AlterTopicCommand implements Callable<Integer> {
             TieringWarning.print(admin, name, configs, spec.commandLine().getErr());
         }
         return 0;
-    }
-
-    /** Asks if a new value discards records, such as a retention of 6m that was meant as months. */
-    private boolean acceptsLoss(
-            AdminClient admin, String name, Map<String, Optional<String>> changes) {
-        List<String> losses = new LossCheck(admin).ofTopic(name, changes);
-        return losses.isEmpty()
-                || confirmation.askIfInteractive(
-                        connect,
-                        admin,
-                        "In topic %s, %s.".formatted(name, String.join("; ", losses)));
     }
 }

@@ -1,10 +1,14 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DeleteRecords;
+import io.mlog.protocol.PartitionOffset;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,11 +48,10 @@ final class DeleteRecordsCommand implements Callable<Integer> {
     public Integer call() {
         String name = topic.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (!confirmation.askIfInteractive(
-                    connect,
-                    admin,
-                    "This permanently deletes the records of %s-%d below offset %d."
-                            .formatted(name, partition, beforeOffset))) {
+            // The request checks the ranges, with the names of its own fields.
+            var _ = new DeleteRecords.Request(name, partition, beforeOffset);
+            PartitionOffset before = new PartitionOffset(name, partition, beforeOffset);
+            if (!confirm(admin, before)) {
                 return 1;
             }
             long start = admin.deleteRecords(new TopicPartition(name, partition), beforeOffset);
@@ -62,5 +65,17 @@ final class DeleteRecordsCommand implements Callable<Integer> {
                     start);
         }
         return 0;
+    }
+
+    /** Without a preview the deletion is expected to fail, but the topic may change meanwhile. */
+    private boolean confirm(AdminClient admin, PartitionOffset before) {
+        List<String> preview = new LossCheck(admin).ofRecords(before);
+        return preview.isEmpty()
+                ? confirmation.askIfInteractive(
+                        connect,
+                        admin,
+                        "This permanently deletes the records of %s below offset %d."
+                                .formatted(before.topicPartition(), beforeOffset))
+                : confirmation.warnAndAsk(connect, admin, preview);
     }
 }

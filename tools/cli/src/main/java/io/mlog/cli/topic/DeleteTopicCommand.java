@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -57,10 +58,7 @@ final class DeleteTopicCommand implements Callable<Integer> {
             if (permanently) {
                 return deletePermanently(admin, after);
             }
-            if (!confirmation.askIfInteractive(
-                    connect,
-                    admin,
-                    "This deletes topic %s and all its records.".formatted(name))) {
+            if (!confirm(admin, name)) {
                 return 1;
             }
             delete(admin, name);
@@ -96,15 +94,20 @@ final class DeleteTopicCommand implements Callable<Integer> {
                             .formatted(name, DeletedText.time(deleted.sinceMs()).orElseThrow()));
             return confirmation.ask(connect, admin) ? discard(after, deleted.topicId()) : 1;
         }
-        if (!confirmation.askIfInteractive(
-                connect,
-                admin,
-                "This permanently deletes topic %s and all its records. It cannot be undone."
-                        .formatted(name))) {
+        if (!confirm(admin, name)) {
             return 1;
         }
         delete(admin, name);
         return discard(after, id);
+    }
+
+    /** Without a preview the deletion is expected to fail, but the topic may appear meanwhile. */
+    private boolean confirm(AdminClient admin, String name) {
+        List<String> preview = new LossCheck(admin).ofDeletion(name, permanently);
+        return preview.isEmpty()
+                ? confirmation.askIfInteractive(
+                        connect, admin, "This deletes topic %s and all its records.".formatted(name))
+                : confirmation.warnAndAsk(connect, admin, preview);
     }
 
     private void delete(AdminClient admin, String name) {

@@ -8,6 +8,8 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.PartitionOffset;
+import io.mlog.protocol.PreviewChanges;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -82,6 +84,13 @@ record Purge(DescribeTopic.Response topic, List<Range> ranges) {
                 OffsetGap.records(described.gaps(), start, Math.max(start, end)),
                 end,
                 end < highWatermark);
+    }
+
+    PreviewChanges.Request preview() {
+        return PreviewChanges.Request.ofRecords(
+                ranges.stream()
+                        .map(it -> new PartitionOffset(topic.topic(), it.partition().partition(), it.end()))
+                        .toList());
     }
 
     /** An upper bound, which includes transaction markers and compacted records. */

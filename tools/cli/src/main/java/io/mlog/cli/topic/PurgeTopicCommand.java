@@ -35,12 +35,16 @@ final class PurgeTopicCommand implements Callable<Integer> {
         String name = topic.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             Purge purge = Purge.plan(admin, name);
-            say(
-                    "This permanently deletes up to %s from %s of %s, even if consumers have not read them."
-                            .formatted(
-                                    Plural.of(purge.records(), "record"),
-                                    Plural.of(purge.ranges().size(), "partition"),
-                                    name));
+            List<String> preview = admin.previewChanges(purge.preview()).lines();
+            confirmation.warn(preview);
+            if (preview.isEmpty()) {
+                say(
+                        "This permanently deletes up to %s from %s of %s, even if consumers have not read them."
+                                .formatted(
+                                        Plural.of(purge.records(), "record"),
+                                        Plural.of(purge.ranges().size(), "partition"),
+                                        name));
+            }
             List<Purge.Range> held = purge.ranges().stream().filter(Purge.Range::heldBack).toList();
             held.forEach(range ->
                     say(

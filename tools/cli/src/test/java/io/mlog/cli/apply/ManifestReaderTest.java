@@ -20,6 +20,22 @@ class ManifestReaderTest {
     private final Problems problems = new Problems();
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cluster:",
+                "cluster: ''",
+                "cluster: [a, b]",
+                "Cluster: a",
+                "cluster: a\ncluster: b",
+                "cluster: a\n---\ncluster: b"
+            })
+    void aClusterThatIsEmptyMisspelledOrAmbiguousIsAnError(String text) {
+        read(text);
+
+        assertThat(problems.lines("f")).isNotEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
     void readsAFileAsPeopleSaveIt(String encoding) throws IOException {
         String text =

@@ -1,4 +1,4 @@
-package io.mlog.cli.apply;
+package io.mlog.services;
 
 import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
 import static io.mlog.core.metadata.image.TopicConfigs.DELETE_RETENTION_MS;
@@ -10,18 +10,23 @@ import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.UNCLEAN_LEADER_ELECTION;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
+import io.mlog.services.text.ByteSize;
+import io.mlog.services.text.DurationWords;
+import io.mlog.services.text.Unit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /** Explains how a change of effective configs can discard records. */
-record RecordLoss(Map<String, String> before, Map<String, String> after) {
-    static final String ACCEPTS_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+public record RecordLoss(Map<String, String> before, Map<String, String> after) {
+    public static final String ACCEPTS_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
 
     /** The configs that {@link #ofTopic} compares. */
-    static final Set<String> TOPIC_CONFIGS =
+    public static final Set<String> TOPIC_CONFIGS =
             Set.of(
                     CLEANUP_POLICY,
                     RETENTION_MS,
@@ -36,16 +41,29 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
     private static final String WAIT = "errors.deadletterqueue.wait.enable";
 
     /** The reasons for a topic; empty if no record is at risk. */
-    List<String> ofTopic() {
+    public List<String> ofTopic() {
+        return Stream.of(ofRetention(), ofCompaction(), ofTiering(), ofRisks())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Why retention deletes more records of a topic. */
+    public List<String> ofRetention() {
         List<String> reasons = new ArrayList<>();
         if (cleans(after, "delete")) {
             if (!cleans(before, "delete")) {
-                reasons.add("retention starts to delete records");
+                reasons.add("retention starts to delete records" + keptLimits());
             }
             Stream.of(RETENTION_MS, RETENTION_BYTES)
                     .filter(this::falls)
                     .forEach(name -> reasons.add(fall(name) + ", which deletes older records"));
         }
+        return reasons;
+    }
+
+    /** Why compaction deletes more records of a topic. */
+    public List<String> ofCompaction() {
+        List<String> reasons = new ArrayList<>();
         if (cleans(after, "compact")) {
             if (!cleans(before, "compact")) {
                 reasons.add("compaction starts to delete all but the latest record of each key");
@@ -55,11 +73,21 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
                     .forEach(name ->
                             reasons.add(fall(name) + ", so compaction deletes records sooner"));
         }
+        return reasons;
+    }
+
+    /** Why the remote records of a topic are deleted. */
+    public List<String> ofTiering() {
+        return turnsOff(REMOTE_STORAGE_ENABLE)
+                ? List.of("disabling tiering deletes the records in the remote store")
+                : List.of();
+    }
+
+    /** The reasons that delete nothing now, but can lose records of a topic later. */
+    public List<String> ofRisks() {
+        List<String> reasons = new ArrayList<>();
         if (turnsOff(ACCEPTS_DEAD_LETTERS)) {
             reasons.add("share groups discard the dead letters that this topic no longer accepts");
-        }
-        if (turnsOff(REMOTE_STORAGE_ENABLE)) {
-            reasons.add("disabling tiering deletes the records in the remote store");
         }
         if (!isOn(before, UNCLEAN_LEADER_ELECTION) && isOn(after, UNCLEAN_LEADER_ELECTION)) {
             reasons.add("an unclean election can lose acknowledged records");
@@ -67,7 +95,8 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
         return reasons;
     }
 
-    List<String> ofGroup() {
+    /** The reasons for a share group. */
+    public List<String> ofGroup() {
         List<String> reasons = new ArrayList<>();
         boolean hadDeadLetters = new DeadLetterConfigs(before).topic().isPresent();
         boolean hasDeadLetters = new DeadLetterConfigs(after).topic().isPresent();
@@ -87,7 +116,7 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
     }
 
     /** For the settings that are not defaults of topic configs. */
-    List<String> ofSettings() {
+    public List<String> ofSettings() {
         String prefix = "dead-letter-topic-prefix";
         boolean narrower =
                 !before.getOrDefault(prefix, "").startsWith(after.getOrDefault(prefix, ""));
@@ -109,16 +138,45 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
         return Boolean.parseBoolean(configs.getOrDefault(name, "").strip());
     }
 
+    /** The new value of a limit; {@link Long#MAX_VALUE} if there is no limit. */
+    public long limitAfter(String name) {
+        return limit(after, name);
+    }
+
     private boolean falls(String name) {
         return limit(after, name) < limit(before, name);
     }
 
     private String fall(String name) {
-        return "%s falls from %s to %d"
+        long from = limit(before, name);
+        long to = limit(after, name);
+        boolean unlimited = from == Long.MAX_VALUE;
+        return "%s falls from %s to %d%s"
                 .formatted(
                         name,
-                        limit(before, name) == Long.MAX_VALUE ? "unlimited" : before.get(name),
-                        limit(after, name));
+                        unlimited ? "unlimited" : Long.toString(from),
+                        to,
+                        inWords(name, to)
+                                .map(words -> unlimited ? words : inWords(name, from).orElseThrow() + " to " + words)
+                                .map(words -> " (" + words + ")")
+                                .orElse(""));
+    }
+
+    /** The limits that had no effect without the policy {@code delete}, and do not fall. */
+    private String keptLimits() {
+        StringJoiner limits = new StringJoiner(" and ", " by ", "").setEmptyValue("");
+        for (String name : List.of(RETENTION_MS, RETENTION_BYTES)) {
+            long limit = limit(after, name);
+            if (limit < Long.MAX_VALUE && !falls(name)) {
+                limits.add("%s=%d (%s)".formatted(name, limit, inWords(name, limit).orElseThrow()));
+            }
+        }
+        return limits.toString();
+    }
+
+    private static Optional<String> inWords(String name, long value) {
+        return Unit.of(name)
+                .map(unit -> unit == Unit.BYTES ? ByteSize.of(value) : DurationWords.of(value));
     }
 
     /**
