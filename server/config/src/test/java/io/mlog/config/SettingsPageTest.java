@@ -24,7 +24,7 @@ final class SettingsPageTest {
                     entry("addresses", ".*(-addr|-port|listeners)"),
                     entry(
                             "topics",
-                            ".*-topics|default-.*|delete-topic-.*|keep-unknown-.*|max-message-bytes"),
+                            ".*-topics|default-.*|delete-topic-.*|undelete-.*|keep-unknown-.*|max-message-bytes"),
                     entry("storage", "flush.*|(journal|disk|recovery|segment|index)-.*"),
                     entry("cleanup", "(retention|compaction)-.*"),
                     entry("tiering", "(remote|local-retention)-.*"),

@@ -227,6 +227,7 @@ class SettingsTest {
         given.put("producer-id-expiration-ms", "3600000");
         given.put("transaction-max-timeout-ms", "3600000");
         given.put("transactional-id-expiration-ms", "3600000");
+        given.put("undelete-window-ms", "3600000");
         given.put("event-loops", "1");
         given.put("max-frame-bytes", "10000000");
         given.put("max-connections", "100");

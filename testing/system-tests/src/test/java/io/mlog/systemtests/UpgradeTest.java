@@ -97,6 +97,42 @@ class UpgradeTest {
         }
     }
 
+    @Test
+    void deletionsAreFinalUntilTheUpgradeFromVersion11IsFinishedAndARollbackWorks()
+            throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            startRelease(cluster, "709ade3c", false);
+            createTopic(cluster, "lost");
+            try (NumberWriter kafka = kafka(cluster)) {
+                for (int node = 1; node <= 3; node++) {
+                    upgrade(cluster, node, "--max-metadata-version=11", "--undelete-window-ms=1h");
+                }
+                assertThat(run(cluster, "topic", "delete", "lost", "--yes").ok().err())
+                        .contains("metadata version");
+                assertThat(run(cluster, "topic", "undelete", "lost").exit()).isNotZero();
+
+                BrokerProcess third = cluster.node(3);
+                assertThat(third.stop()).isZero();
+                third.program(EarlierBuild.of("709ade3c").bin("server")).start();
+                cluster.awaitConverged();
+                assertThat(level(third)).isEqualTo("11");
+                upgrade(cluster, 3);
+                run(cluster, "cluster", "finish-upgrade").ok();
+                awaitLevel(cluster, MetadataLevel.NEWEST);
+                assertThat(kafka.finish()).isPositive();
+
+                run(cluster, "topic", "delete", "by-kafka", "--yes").ok();
+                run(cluster, "topic", "undelete", "by-kafka").ok();
+
+                kafka.checkAgainst(KafkaClients.readAll(cluster.addresses(), "by-kafka"));
+            }
+        }
+    }
+
+    private static Ran run(ClusterProcesses cluster, String... command) throws Exception {
+        return Commands.run(LIMIT, Launch.bin("mlog", command).with("-b", cluster.addresses()));
+    }
+
     // Needs a Maven build of 14a1c4c.
     @Tag("scaled")
     @Tag("tools")
@@ -241,7 +277,7 @@ class UpgradeTest {
         Commands.run(LIMIT, create).ok();
     }
 
-    private static void upgrade(ClusterProcesses cluster, int node) throws Exception {
+    private static void upgrade(ClusterProcesses cluster, int node, String... flags) throws Exception {
         BrokerProcess broker = cluster.node(node);
         Await.until(
                 LIMIT,
@@ -249,7 +285,7 @@ class UpgradeTest {
                 () -> broker.http("/safe-to-stop").statusCode() == 200);
         assertThat(broker.stop()).isZero();
         broker.ownProgram();
-        broker.start();
+        broker.start(flags);
         cluster.awaitConverged();
     }
 

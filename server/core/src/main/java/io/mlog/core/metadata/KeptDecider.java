@@ -93,7 +93,7 @@ final class KeptDecider {
                                     Map.of());
             records.add(new KeptChanged(kept.id(), kept));
         }
-        return records;
+        return List.copyOf(records);
     }
 
     /** The topics, as they were before, whose retention is shorter afterwards. */

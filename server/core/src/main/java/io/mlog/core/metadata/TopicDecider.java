@@ -45,7 +45,7 @@ final class TopicDecider {
 
     static List<MetadataRecord> creation(MetadataImage image, CreateTopic command) {
         String name = TopicName.check(command.name());
-        image.topic(name).ifPresent(TopicDecider::refuseExisting);
+        requireUnusedName(image, name);
         TopicId id = command.topicId();
         requireUnusedId(image, id);
         List<List<Integer>> replicas = replicasOf(image, command);
@@ -238,7 +238,11 @@ final class TopicDecider {
         }
     }
 
-    static void refuseExisting(TopicImage topic) {
+    static void requireUnusedName(MetadataImage image, String name) {
+        image.topic(name).ifPresent(TopicDecider::refuseExisting);
+    }
+
+    private static void refuseExisting(TopicImage topic) {
         throw new MlogException(
                 ErrorCode.TOPIC_ALREADY_EXISTS,
                 "topic '%s' already exists, with %s and id %s"

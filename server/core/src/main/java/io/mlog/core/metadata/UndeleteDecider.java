@@ -80,7 +80,7 @@ final class UndeleteDecider {
 
     private static List<MetadataRecord> records(
             MetadataImage image, KeptTopic kept, String name, List<Holders> partitions) {
-        image.topic(TopicName.check(name)).ifPresent(TopicDecider::refuseExisting);
+        TopicDecider.requireUnusedName(image, TopicName.check(name));
         TopicDecider.checkPartitionCount(image, partitions.size(), partitions.size());
         int epoch = 1 + lastEpoch(image, kept, partitions);
         List<MetadataRecord> records = new ArrayList<>();

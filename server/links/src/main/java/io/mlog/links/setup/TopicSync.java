@@ -7,6 +7,7 @@ import io.mlog.config.TieringDefaults;
 import io.mlog.core.links.SourceConfigs;
 import io.mlog.core.links.SourceTopic;
 import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
@@ -41,6 +42,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds the source's new topics and partitions to a link, and copies their configs. It never copies
@@ -52,6 +55,7 @@ import java.util.stream.Stream;
  * <p>Runs on the controller. Thread-safe, because every step can be repeated.
  */
 public final class TopicSync implements LinkTask {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicSync.class);
     private static final int DISCARD_ATTEMPTS = 20;
     private static final long DISCARD_PAUSE_MS = 200;
     private static final int TOPICS_PER_COMMAND = 50;
@@ -325,8 +329,19 @@ public final class TopicSync implements LinkTask {
                 return;
             }
             try {
+                KeptImage kept = context.log().image().kept();
                 LinkSteps.commit(
                         context.log(), batch.stream().flatMap(it -> it.steps.stream()).toList());
+                for (Change change : batch) {
+                    TopicId id = change.topic.id();
+                    if (kept.topic(id).isPresent()
+                            && context.log().image().kept().topic(id).isEmpty()) {
+                        LOG.warn(
+                                "discarding the deleted topic {} early, because link {} copies it again",
+                                change.topic.name(),
+                                link.name());
+                    }
+                }
                 addAfterDiscard(batch);
             } catch (MlogException e) {
                 if (e.code().retriable()) {
