@@ -4,6 +4,7 @@ import static io.mlog.tiering.TieredPartition.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.Link;
@@ -110,6 +111,8 @@ final class LinkedTieringTest {
         broker.pass(TieredPartition.DELETE_DELAY_MS * 3 / 5);
         Map<String, String> configs = broker.image().topic(TOPIC).orElseThrow().configs();
         broker.apply(new MetadataCommand.DeleteTopic("orders", TOPIC));
+        broker.apply(StoredCluster.expiryOf(TOPIC));
+        broker.apply(new MetadataCommand.ChangeKept(new KeptStep.Confirm(1, List.of(TOPIC))));
         change(new LinkStep.AddTopic("back", "orders", TOPIC, 1, configs, 9));
         // The fixture keeps its log, which therefore continues at offset 2.
         byte[] first = copyNext();

@@ -1,7 +1,9 @@
 package io.mlog.simulation;
 
+import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.partitions.Partition;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -104,9 +106,14 @@ record TierAtRest(Cluster cluster) {
         return cluster.broker(cluster.decided(index).leader()).running();
     }
 
-    /** Deletes the topic, and runs until its objects are collected. No other check can follow. */
+    /** Deletes and expires the topic, and runs until its objects are collected. No other check can follow. */
     void checkTopicDeletion() {
         cluster.quorum().apply(new MetadataCommand.DeleteTopic(Settings.TOPIC, Settings.TOPIC_ID));
+        if (cluster.quorum().image().kept().topic(Settings.TOPIC_ID).isPresent()) {
+            KeptStep expiry =
+                    new KeptStep.Discard(List.of(Settings.TOPIC_ID), false, Long.MAX_VALUE);
+            cluster.quorum().apply(new MetadataCommand.ChangeKept(expiry));
+        }
         cluster.counts().one(Counts.Kind.TIERED_TOPICS_DELETED);
         TierInvariants invariants = cluster.invariants().tier();
         long limitMs = cluster.scheduler().nowMs() + collectionMs();

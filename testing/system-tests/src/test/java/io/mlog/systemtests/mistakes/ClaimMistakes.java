@@ -13,6 +13,7 @@ import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
 import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.restore.BackupStore;
+import io.mlog.systemtests.tiering.StoreDirectory;
 import io.mlog.tiering.backup.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -160,6 +161,7 @@ abstract class ClaimMistakes {
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             admin.deleteTopic(TOPIC);
         }
+        StoreDirectory.discard(broker.address(), TOPIC);
         for (String step : List.of("noticed", "collecting", "collected")) {
             awaitRound(broker, step);
         }

@@ -14,6 +14,7 @@ import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
 import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.TestCluster;
+import io.mlog.systemtests.tiering.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,6 +167,7 @@ abstract class WrongStoreMistakes {
                     Admin admin = KafkaClients.admin(clone.address())) {
                 clone.start();
                 admin.deleteTopics(List.of(ORDERS.topic())).all().get();
+                StoreDirectory.discard(clone.address(), ORDERS.topic());
                 Finding foreign = new Why(clone.address()).await("FOREIGN_HISTORY");
 
                 Why why = new Why(original.address());

@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.TestBroker;
+import io.mlog.systemtests.tiering.StoreDirectory;
 import io.mlog.tiering.backup.Backup;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -278,6 +279,7 @@ class RestoreFaultsTest {
                 assertThat(shop.read("prices")).endsWith("tea=null");
 
                 shop.mlog.deleteTopic("orders");
+                StoreDirectory.discard(third.address(), "orders");
                 Await.until(
                         BackupStore.LIMIT,
                         "the objects of the deleted topic are deleted",

@@ -71,8 +71,10 @@ class RemoteLifecycleTest {
     void retentionByTimeRemovesTheObjects() throws Exception {
         TieredTopic topic = filled("by-time");
         topic.set(Map.of("retention.ms", "1"));
+        topic.await("its records are removed", () -> topic.start() == 3 * PER_OBJECT);
+        assertThat(store.dataBytes(topic)).as("kept for an undeletion").isGreaterThan(3 << 20);
+        StoreDirectory.discard(broker.address(), topic.name());
         topic.await("its objects are deleted", () -> store.dataBytes(topic) == 0);
-        assertThat(topic.start()).isEqualTo(3 * PER_OBJECT);
 
         topic.set(Map.of("retention.ms", "-1"));
         long end = Numbered.write(broker.address(), topic, 5);
@@ -84,6 +86,7 @@ class RemoteLifecycleTest {
     void retentionBySizeRemovesTheOldestObjects() throws Exception {
         TieredTopic topic = filled("by-size");
         topic.set(Map.of("retention.bytes", Integer.toString(1 << 20)));
+        StoreDirectory.discard(broker.address(), topic.name());
         topic.await("its oldest objects are deleted", () -> store.dataBytes(topic) < 2 << 20);
         assertThat(topic.start()).isBetween(1L, 3L * PER_OBJECT - Numbered.PER_MIB);
         Numbered.verify(broker.address(), topic, topic.start(), 3 * PER_OBJECT);
@@ -112,6 +115,7 @@ class RemoteLifecycleTest {
         assertThat(store.dataBytes(deleted)).isPositive();
         admin.deleteTopics(List.of(deleted.name())).all().get();
         TieredTopic successor = filled("recreated");
+        StoreDirectory.discard(broker.address(), deleted.name());
         deleted.await("its objects are deleted", () -> store.objects(deleted, "").isEmpty());
         Numbered.verify(broker.address(), successor, 0, 3 * PER_OBJECT);
     }

@@ -1,10 +1,12 @@
 package io.mlog.systemtests.tiering;
 
+import io.mlog.client.AdminClient;
 import io.mlog.systemtests.harness.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A remote store in a directory. */
@@ -26,6 +28,14 @@ public record StoreDirectory(Path root) {
     public String[] flags() {
         return Stream.concat(Stream.of("--remote-store", "file://" + root), PROMPT_FLAGS.stream())
                 .toArray(String[]::new);
+    }
+
+    /** Permanently deletes what the cluster keeps of a deleted topic or a shortened retention. */
+    public static void discard(String addresses, String topic) {
+        try (AdminClient admin = AdminClient.connect(addresses)) {
+            var kept = admin.deletedTopics();
+            var _ = kept.discard(kept.listFromMetadata(Optional.of(topic)).entries());
+        }
     }
 
     /** The objects of a topic whose names end with the suffix. */

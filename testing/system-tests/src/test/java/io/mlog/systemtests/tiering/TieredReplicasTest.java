@@ -83,6 +83,7 @@ class TieredReplicasTest {
         }
         Numbered.verify(cluster.addresses(), topic, uploaded - 1, end);
         cluster.admin.deleteTopics(List.of(topic.name())).all().get();
+        StoreDirectory.discard(cluster.addresses(), topic.name());
     }
 
     private static long writtenBytes(BrokerProcess broker) throws Exception {
