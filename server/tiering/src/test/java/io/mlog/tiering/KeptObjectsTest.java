@@ -5,17 +5,20 @@ import static io.mlog.tiering.TieredPartition.TOPIC;
 import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ChangeKept;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.RestoreService;
 import io.mlog.tiering.backup.Backup;
 import io.mlog.tiering.backup.BackupCipher;
@@ -128,6 +131,33 @@ class KeptObjectsTest {
                 .startsWith(old)
                 .endsWith(later)
                 .hasSize(old.length + BatchHeader.SIZE + later.length);
+        KeptTopic kept = log.image().kept().topic(entry).orElseThrow();
+        assertThat(ReturnPlan.of(kept, List.of(), Set.of()).partitions().getFirst().missing())
+                .containsExactly(new ReturnPlan.Range(1, 2));
+    }
+
+    @Test
+    void theBackupOfACompactedTopicKeepsWhatTheAddedPolicyDeleteRemoves() throws IOException {
+        log =
+                new TieredPartition(
+                        Map.of(
+                                "cleanup.policy", "compact",
+                                "retention.ms", "7",
+                                "local.retention.ms", "-2"));
+        RecordBatchBuilder batch = new RecordBatchBuilder(128, 1024);
+        batch.append(log.timer.millis(), ByteBuffer.allocate(1), ByteBuffer.allocate(1), List.of());
+        byte[] record = log.append(log.partition, batch.build());
+        log.pass(UPLOAD_MS);
+        TopicId entry = shorten(Map.of("cleanup.policy", "compact,delete"));
+        log.partition.maintenance().clean();
+        collect();
+        assertThat(log.remote().isEmpty()).isTrue();
+
+        undelete(entry);
+
+        assertThat(download(entry)).isEqualTo(record);
+        assertThat(log.image().topic(entry).orElseThrow().configs())
+                .containsEntry("cleanup.policy", "delete");
     }
 
     @Test

@@ -151,9 +151,17 @@ public record ReturnPlan(List<Partition> partitions) {
         List<Range> chosen = byBroker.getOrDefault(best, List.of());
         List<Range> returned = new ArrayList<>(chosen);
         if (!stored.isEmpty()) {
-            returned.add(new Range(stored.start(), stored.end()));
+            List<Range> gaps =
+                    stored.gaps().stream()
+                            .filter(gap -> gap.from() < stored.end())
+                            .map(gap -> new Range(gap.from(), gap.to()))
+                            .toList();
+            returned.addAll(uncovered(new Range(stored.start(), stored.end()), gaps));
         }
         List<Range> all = new ArrayList<>(returned);
+        if (!stored.isEmpty()) {
+            all.add(new Range(stored.start(), stored.end()));
+        }
         byBroker.values().forEach(all::addAll);
         int epoch = lastEpoch(logsOf(best, logs));
         List<Integer> alike =

@@ -10,6 +10,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.DiscardChanged;
 import io.mlog.core.metadata.image.MetadataRecord.KeptChanged;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
@@ -193,7 +194,9 @@ final class KeptDecider {
                                     nextIndex(image),
                                     discard.requested(),
                                     image.brokers().keySet(),
-                                    discard.requested() && !kept.remote().isEmpty())));
+                                    discard.requested()
+                                            && kept.remote().values().stream()
+                                                    .anyMatch(RemoteLog::hasManifest))));
         }
         return records;
     }

@@ -9,6 +9,7 @@ import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -94,12 +95,18 @@ final class UndeleteDecider {
                 .forEach((partition, log) ->
                         records.add(
                                 new MetadataRecord.RemoteLogChanged(
-                                        new TopicIdPartition(kept.id(), partition), log)));
+                                        new TopicIdPartition(kept.id(), partition),
+                                        returned(kept, log))));
         records.add(
                 new MetadataRecord.TopicReturned(
                         kept.id(),
                         new KeptImage.Returned(kept.name(), KeptDecider.nextIndex(image), epoch)));
         return records;
+    }
+
+    /** Local segments may fill the gaps of a retention entry, so readers must not skip them. */
+    private static RemoteLog returned(KeptTopic kept, RemoteLog log) {
+        return kept.cause() instanceof KeptTopic.Retention ? log.withGaps(List.of()) : log;
     }
 
     private static Map<String, String> configs(KeptTopic kept) {

@@ -12,6 +12,7 @@ import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
@@ -40,6 +41,30 @@ class RemoteLogsTest {
 
         commit(upload(2, 1, 50));
         assertThat(remote().end()).isEqualTo(50);
+    }
+
+    @Test
+    void anExpiryAppliesOnlyTogetherWithTheNextLogOfThePresentEntry() {
+        commit(upload(1, 0, 10));
+        cluster.done(
+                new ReplaceTopicConfigs(
+                        "t", Map.of("remote.storage.enable", "true", "retention.ms", "7")));
+        TopicId entry = cluster.image().kept().retentionOf(id.topicId()).orElseThrow().id();
+        TopicIdPartition kept = new TopicIdPartition(entry, 0);
+
+        commit(
+                new RemoteChange.Kept(upload(2, 0, 20), TopicId.ZERO, log(1, 0, 10)),
+                new RemoteChange.Kept(upload(2, 0, 20), entry, log(2, 0, 10)),
+                new RemoteChange.Kept(upload(3, 0, 20), entry, log(1, 0, 10)));
+        assertThat(remote().end()).isEqualTo(10);
+        assertThat(StoredTopics.logOf(cluster.image(), kept)).isEqualTo(RemoteLog.NONE);
+
+        commit(
+                new RemoteChange.Deleted(id, 0, 4),
+                new RemoteChange.Kept(upload(2, 0, 20), entry, log(1, 0, 10)));
+        assertThat(remote().end()).isEqualTo(20);
+        assertThat(StoredTopics.logOf(cluster.image(), kept))
+                .isEqualTo(log(1, 0, 10).startingAt(4));
     }
 
     @Test
@@ -224,7 +249,7 @@ class RemoteLogsTest {
                 .isEqualTo(cluster.image());
     }
 
-    private RemoteChange upload(int sequence, int epoch, long end) {
+    private RemoteChange.Uploaded upload(int sequence, int epoch, long end) {
         return new RemoteChange.Uploaded(id, log(sequence, epoch, end));
     }
 

@@ -3,15 +3,18 @@ package io.mlog.tiering.write;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.TieredLog;
+import io.mlog.records.BatchHeader;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.objects.DataObject;
 import io.mlog.tiering.objects.Loans;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -36,12 +39,13 @@ final class KeptObjects {
 
     /**
      * Stores the entry's next manifest, without the objects that the former retention also removes.
+     * The gaps of the result are the offsets whose records never reached the store.
      *
      * @param expired the removed objects in their order; at least one
-     * @param start the source's start offset before their removal
+     * @param from the source's remote log before their removal
      * @param liveBytes the size of what remains in the source
      */
-    RemoteLog add(List<Extent> expired, long start, long liveBytes, int leaderEpoch, long nowMs)
+    RemoteLog add(List<Extent> expired, RemoteLog from, long liveBytes, int leaderEpoch, long nowMs)
             throws IOException {
         RemoteObjects objects = context.objects();
         ManifestDraft draft =
@@ -58,6 +62,7 @@ final class KeptObjects {
                         context.producerExpirationMs(),
                         context.clock());
         TopicId recorded = draft.last().map(Extent::lender).orElse(null);
+        List<OffsetGap> lost = new ArrayList<>();
         for (Extent object : expired) {
             TopicId lender = object.home(source.id()).topicId();
             if (!lender.equals(recorded)) {
@@ -66,20 +71,30 @@ final class KeptObjects {
             }
             if (object.base() > draft.end()) {
                 // These records left the local log before their upload.
+                lost.add(new OffsetGap(draft.end(), object.base()));
                 DataObject gap = draft.newObject();
                 gap.addGap(draft.end(), object.base(), 0);
                 draft.add(gap, context.clock().millis());
+            }
+            if (object.bytes() == BatchHeader.SIZE
+                    && !source.policy().keptLocally()
+                    && OffsetGap.records(from.gaps(), object.base(), object.end()) > 0) {
+                lost.add(new OffsetGap(object.base(), object.end()));
             }
             // The object's footer lists its aborted transactions.
             draft.list(object.lentBy(lender), List.of());
         }
         draft.forgetLastEpoch();
-        draft.startAt(before.isEmpty() ? start : before.start());
-        draft.expire((oldest, from, bytes) ->
-                oldest.end() <= from
+        draft.startAt(before.isEmpty() ? from.start() : before.start());
+        draft.expire((oldest, start, bytes) ->
+                oldest.end() <= start
                         || (former.ms() >= 0 && nowMs - oldest.ageFromMs() > former.ms())
                         || (former.bytes() >= 0
                                 && bytes + liveBytes - oldest.bytes() >= former.bytes()));
-        return draft.write();
+        RemoteLog written = draft.write().withGaps(before.gaps());
+        for (OffsetGap gap : lost) {
+            written = written.skipping(gap);
+        }
+        return written;
     }
 }

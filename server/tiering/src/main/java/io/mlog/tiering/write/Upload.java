@@ -86,14 +86,7 @@ final class Upload {
     /** The new remote log; empty if nothing had to change. */
     Optional<RemoteLog> run() throws IOException {
         TierPlan.Local local = task.local;
-        ManifestDraft draft =
-                new ManifestDraft(
-                        context.objects(),
-                        partition.tiered().id(),
-                        task.version,
-                        base(),
-                        context.producerExpirationMs(),
-                        context.clock());
+        ManifestDraft draft = draftAfter(base());
         draft.producers().expireBy(context.deletionClock());
         if (task.step == Step.UPLOAD) {
             uploadNext(draft);
@@ -115,17 +108,46 @@ final class Upload {
             return Optional.empty();
         }
         RemoteLog written = draft.write();
-        if (task.keeper != null && !draft.expiredObjects().isEmpty()) {
+        List<Extent> expired =
+                task.policy.keptLocally() ? droppedFromBackup(written) : draft.expiredObjects();
+        if (task.keeper != null && !expired.isEmpty()) {
             kept =
                     new KeptObjects(context, partition.tiered(), task.keeper)
                             .add(
-                                    draft.expiredObjects(),
-                                    task.remote.start(),
+                                    expired,
+                                    task.remote,
                                     written.bytes() + localBytes,
                                     task.version.leaderEpoch(),
                                     deletionMs);
         }
         return Optional.of(written);
+    }
+
+    /**
+     * A backup follows the start of its local log. DeleteRecords moves the remote start first, so
+     * retention has removed the objects between the two starts.
+     */
+    private List<Extent> droppedFromBackup(RemoteLog written) throws IOException {
+        if (task.keeper == null
+                || task.step == Step.REWRITE
+                || task.remote.isEmpty()
+                || written.start() <= task.remote.start()) {
+            return List.of();
+        }
+        ManifestDraft old = draftAfter(manifestOf(task.remote));
+        old.startAt(task.remote.start());
+        old.expire((oldest, _, _) -> oldest.end() <= written.start());
+        return old.expiredObjects();
+    }
+
+    private ManifestDraft draftAfter(Manifest before) {
+        return new ManifestDraft(
+                context.objects(),
+                partition.tiered().id(),
+                task.version,
+                before,
+                context.producerExpirationMs(),
+                context.clock());
     }
 
     /** The change that commits the result of {@link #run}. */

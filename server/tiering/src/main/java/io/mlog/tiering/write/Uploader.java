@@ -11,6 +11,7 @@ import io.mlog.core.tiering.TierPlan.Step;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.HostedPartitions;
@@ -121,7 +122,7 @@ public final class Uploader {
         TierPolicy policy = tenure.partition.tiered().policy();
         // After the policy, so that a shortened retention is never seen without its entry.
         KeptTopic keeper =
-                policy.keptLocally()
+                InternalTopics.contains(tenure.partition.name().topic())
                         ? null
                         : context.pointers.keeperOf(tenure.partition.tiered().id().topicId());
         RemoteLog remote = tenure.partition.tiered().remote();
@@ -147,7 +148,7 @@ public final class Uploader {
             return null;
         }
         Step step =
-                keeper == null
+                keeper == null || policy.keptLocally()
                         ? TierPlan.next(policy, remote, local, rewrite, deletionMs)
                         : TierPlan.nextWhileKeeping(policy, remote, local, rewrite, deletionMs);
         if (step != Step.DELETE_ALL && tenure.partition.tiered().needsRewrite()) {
