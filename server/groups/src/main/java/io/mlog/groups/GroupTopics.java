@@ -11,10 +11,12 @@ import java.util.Set;
  * @param topics by name
  * @param version rises with every change
  * @param linked whether the cluster has a link, so that members may arrive from another cluster
+ * @param kept the IDs of the deleted topics that can be undeleted; immutable, and not copied
  */
-public record GroupTopics(long version, Map<String, Topic> topics, boolean linked) {
+public record GroupTopics(
+        long version, Map<String, Topic> topics, boolean linked, Set<TopicId> kept) {
     public GroupTopics(long version, Map<String, Topic> topics) {
-        this(version, topics, false);
+        this(version, topics, false, Set.of());
     }
 
     public GroupTopics {

@@ -1,11 +1,13 @@
 package io.mlog.features.groups;
 
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.groups.GroupTopics;
+import io.mlog.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +32,11 @@ final class SubscribableTopics {
         if (!racksNow.equals(racks)) {
             changes.addAll(TopicChange.between(MetadataImage.EMPTY, image));
         }
-        boolean news = isLinked(image) != isLinked(seen);
+        Map<TopicId, KeptTopic> kept = image.kept().topics();
+        Map<TopicId, KeptTopic> keptBefore = seen.kept().topics();
+        boolean news =
+                isLinked(image) != isLinked(seen)
+                        || (!kept.equals(keptBefore) && !kept.keySet().equals(keptBefore.keySet()));
         for (TopicChange change : changes) {
             if (change.after() == null) {
                 topics.remove(change.name());
@@ -43,7 +49,9 @@ final class SubscribableTopics {
         seen = image;
         racks = racksNow;
         return news
-                ? Optional.of(new GroupTopics(image.appliedIndex(), topics, isLinked(image)))
+                ? Optional.of(
+                        new GroupTopics(
+                                image.appliedIndex(), topics, isLinked(image), kept.keySet()))
                 : Optional.empty();
     }
 

@@ -3,6 +3,8 @@ package io.mlog.features.groups;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ final class Images {
     private final Map<String, TopicImage> topics = new TreeMap<>();
     private final Map<Integer, BrokerImage> brokers = new HashMap<>();
     private final Map<ConfigOwner, Map<String, String>> configs = new HashMap<>();
+    private final Map<TopicId, KeptTopic> kept = new HashMap<>();
     private long index;
     private long nextId = 1;
 
@@ -42,6 +46,28 @@ final class Images {
 
     Images gone(String name) {
         topics.remove(name);
+        return this;
+    }
+
+    /** Deletes the topic so that it can be undeleted. */
+    Images kept(String name) {
+        TopicImage topic = Objects.requireNonNull(topics.remove(name));
+        kept.put(
+                topic.id(),
+                new KeptTopic(
+                        topic.id(),
+                        name,
+                        new KeptTopic.Deletion(),
+                        index,
+                        KeptTopic.UNDATED,
+                        Map.of(),
+                        topic.partitions(),
+                        Map.of()));
+        return this;
+    }
+
+    Images discardAll() {
+        kept.clear();
         return this;
     }
 
@@ -82,7 +108,26 @@ final class Images {
         Map<TopicId, String> names = new HashMap<>();
         topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
         index++;
+        MetadataImage none = MetadataImage.EMPTY;
         return new MetadataImage(
-                index, index, 1, "c", topics, names, brokers, 9, 0, configs, AccessImage.EMPTY);
+                index,
+                index,
+                1,
+                "c",
+                topics,
+                names,
+                brokers,
+                9,
+                0,
+                configs,
+                AccessImage.EMPTY,
+                none.balance(),
+                none.remote(),
+                none.schemaIds(),
+                none.loweredMinIsr(),
+                none.missedOffsets(),
+                none.defaults(),
+                none.links(),
+                KeptImage.of(kept, Map.of(), Map.of()));
     }
 }

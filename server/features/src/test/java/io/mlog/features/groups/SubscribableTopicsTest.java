@@ -54,6 +54,18 @@ class SubscribableTopicsTest {
         unchanged();
     }
 
+    @Test
+    void keptTopicsAreToldUntilTheyAreDiscarded() {
+        images.topic("t", List.of(Images.partition(0, 1, 0)));
+        var id = requireNonNull(changed().topics().get("t")).id();
+
+        images.kept("t");
+        assertThat(changed().kept()).containsExactly(id);
+        unchanged();
+        images.discardAll();
+        assertThat(changed().kept()).isEmpty();
+    }
+
     /** The same name, another topic. */
     private GroupTopics changedAnew() {
         images.gone("t").topic("t", List.of(Images.partition(0, 1, 0)));

@@ -66,6 +66,12 @@ final class Deletions {
                                 result(name, Errors.GROUP_AUTHORIZATION_FAILED)));
             } else if (ledger != null
                     && !ledger.isUnloaded(name)
+                    && coordinator.kept().isUnsettled(name)) {
+                parts.add(
+                        CompletableFuture.completedFuture(
+                                result(name, Errors.COORDINATOR_LOAD_IN_PROGRESS)));
+            } else if (ledger != null
+                    && !ledger.isUnloaded(name)
                     && ledger.tombstoneBytes(name) < TOMBSTONE_BYTES_AT_ONCE / GROUPS_AT_ONCE) {
                 distinct.add(name);
             } else {
@@ -79,7 +85,33 @@ final class Deletions {
                     distinct.subList(from, Math.min(from + GROUPS_AT_ONCE, distinct.size()));
             parts.add(requests.deleteGroups(part, caller));
         }
-        return Futures.all(parts).thenApply(Deletions::together);
+        return Futures.all(parts).thenApply(Deletions::together).thenCompose(this::forgetKept);
+    }
+
+    /**
+     * A deleted group must not come back with an undeleted topic. That includes a group that was
+     * not found, because it has expired or because this request is a retry.
+     */
+    private CompletableFuture<DeleteGroupsResponseData> forgetKept(
+            DeleteGroupsResponseData response) {
+        List<CompletableFuture<Boolean>> forgotten = new ArrayList<>();
+        for (var result : response.results()) {
+            Errors error = Errors.forCode(result.errorCode());
+            if (error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND) {
+                forgotten.add(
+                        coordinator
+                                .kept()
+                                .forget(result.groupId())
+                                .handle((_, failure) -> {
+                                    if (failure != null) {
+                                        result.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code())
+                                                .setErrorMessage(null);
+                                    }
+                                    return failure == null;
+                                }));
+            }
+        }
+        return Futures.all(forgotten).thenApply(_ -> response);
     }
 
     /** Deletes a group that is large or unloaded. */

@@ -1,6 +1,7 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.groups.OffsetsTopic;
+import io.mlog.groups.embed.KeptOffsets;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.Growth;
 import io.mlog.groups.memory.HeapCosts;
@@ -8,6 +9,7 @@ import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.UserParts;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -28,6 +30,7 @@ final class GroupAdmission {
     private static final int LONGEST_NAME_SHOWN = 200;
 
     private final GroupMemory memory;
+    private final KeptOffsets kept;
     private final IntConsumer reload;
     private final LongSupplier nowMs;
     private final int maxMetadataLength;
@@ -40,7 +43,12 @@ final class GroupAdmission {
      * @param nowMs a monotonic clock
      */
     GroupAdmission(
-            GroupMemory memory, IntConsumer reload, LongSupplier nowMs, int maxMetadataLength) {
+            GroupMemory memory,
+            KeptOffsets kept,
+            IntConsumer reload,
+            LongSupplier nowMs,
+            int maxMetadataLength) {
+        this.kept = kept;
         this.maxMetadataLength = maxMetadataLength;
         this.memory = memory;
         this.reload = reload;
@@ -66,8 +74,23 @@ final class GroupAdmission {
         throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
     }
 
-    /** Begins to admit a commit; throws as {@link #ledgerOf} does. */
+    /**
+     * Precedes every use of the group's offsets. Throws as {@link #ledgerOf} does, and also while
+     * the offsets are {@linkplain KeptOffsets#isUnsettled unsettled}.
+     *
+     * @return the deleted topics that the response must leave out
+     */
+    Set<String> useOffsets(String group) {
+        ledgerOf(group);
+        if (kept.isUnsettled(group)) {
+            throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+        }
+        return kept.hiddenTopics(group);
+    }
+
+    /** Begins to admit a commit; throws as {@link #useOffsets} does. */
     CommitAdmission commit(String principal, String group, boolean transactional) {
+        useOffsets(group);
         return new CommitAdmission(this, principal, group, transactional, maxMetadataLength);
     }
 

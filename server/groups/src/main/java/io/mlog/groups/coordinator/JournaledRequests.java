@@ -233,7 +233,7 @@ final class JournaledRequests {
 
     CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, CallerContext caller) {
-        admission.ledgerOf(request.groupId());
+        admission.useOffsets(request.groupId());
         journal.acts(request.groupId(), described(caller), true);
         return coordinator.deleteOffsets(caller, request, BufferSupplier.NO_CACHING);
     }

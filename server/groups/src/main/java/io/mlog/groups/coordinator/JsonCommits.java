@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -174,8 +175,10 @@ final class JsonCommits {
                 new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
         return Futures.asked(
                         () -> {
-                            admission.ledgerOf(group);
-                            return coordinator.fetchOffsets(caller, all, false);
+                            Set<String> hidden = admission.useOffsets(group);
+                            return coordinator
+                                    .fetchOffsets(caller, all, false)
+                                    .thenApply(answer -> OffsetFetches.without(hidden, answer));
                         })
                 .handle((answer, failure) -> {
                     Errors error =

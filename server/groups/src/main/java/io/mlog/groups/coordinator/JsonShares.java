@@ -106,7 +106,7 @@ final class JsonShares {
         return ask(
                 group,
                 () -> {
-                    admission.ledgerOf(group);
+                    admission.useOffsets(group);
                     return states.startOffsets(group);
                 });
     }

@@ -110,6 +110,7 @@ public final class KafkaGroups implements GroupCoordination {
         GroupAdmission admission =
                 new GroupAdmission(
                         memory,
+                        coordinator.kept(),
                         coordinator::reload,
                         time::hiResClockMs,
                         config.offsetMetadataMaxBytes());
@@ -211,6 +212,7 @@ public final class KafkaGroups implements GroupCoordination {
     @Override
     public synchronized void topicsPublished(GroupTopics view) {
         if (view.version() >= topics.version()) {
+            coordinator.kept().topicsChanged(view);
             topics = new TopicDirectory(view);
         }
     }

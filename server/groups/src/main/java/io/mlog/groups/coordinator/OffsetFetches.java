@@ -4,6 +4,7 @@ import io.mlog.model.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -62,10 +63,10 @@ final class OffsetFetches {
             }
             CompletableFuture<OffsetFetchResponseGroup> answer =
                     Futures.asked(() -> {
-                        admission.ledgerOf(group.groupId());
+                        Set<String> hidden = admission.useOffsets(group.groupId());
                         return OffsetFetchRequest.requestAllOffsets(group)
-                                ? all(group)
-                                : named(group);
+                                ? all(group).thenApply(found -> without(hidden, found))
+                                : named(group, hidden);
                     });
             return answer.exceptionally(e ->
                     OffsetFetchResponse.groupError(
@@ -95,7 +96,8 @@ final class OffsetFetches {
             return known;
         }
 
-        private CompletableFuture<OffsetFetchResponseGroup> named(OffsetFetchRequestGroup group) {
+        private CompletableFuture<OffsetFetchResponseGroup> named(
+                OffsetFetchRequestGroup group, Set<String> hidden) {
             List<OffsetFetchRequestTopics> known = new ArrayList<>();
             List<OffsetFetchResponseTopics> refused = new ArrayList<>();
             for (OffsetFetchRequestTopics topic : group.topics()) {
@@ -105,6 +107,8 @@ final class OffsetFetches {
                     refused.add(refused(topic, Errors.UNKNOWN_TOPIC_ID));
                 } else if (!caller.allowsOnTopic(Operation.DESCRIBE, name.get())) {
                     refused.add(refused(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
+                } else if (hidden.contains(name.get())) {
+                    refused.add(refused(topic, Errors.NONE));
                 } else {
                     known.add(topic.setName(name.get()).setTopicId(topics.id(name.get())));
                 }
@@ -118,6 +122,12 @@ final class OffsetFetches {
                         return answer;
                     });
         }
+    }
+
+    /** Removes the topics with those names from the response. */
+    static OffsetFetchResponseGroup without(Set<String> hidden, OffsetFetchResponseGroup answer) {
+        return answer.setTopics(
+                answer.topics().stream().filter(topic -> !hidden.contains(topic.name())).toList());
     }
 
     private static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic, Errors error) {

@@ -98,7 +98,7 @@ final class ShareHeartbeats {
     private void forgetDeleted(SharePartitions listed, TopicDirectory topics) {
         Set<Uuid> deleted =
                 listed.topicIds().stream()
-                        .filter(id -> topics.name(id).isEmpty())
+                        .filter(id -> !topics.existsOrIsKept(id))
                         .collect(Collectors.toSet());
         if (!deleted.isEmpty()) {
             forgetTopics.accept(deleted);

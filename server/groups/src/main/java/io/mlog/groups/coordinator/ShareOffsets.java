@@ -88,7 +88,7 @@ final class ShareOffsets {
         if (!caller.allowsOnGroup(Operation.DESCRIBE, request.groupId())) {
             throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
         }
-        admission.ledgerOf(request.groupId());
+        admission.useOffsets(request.groupId());
         if (request.topics() != null) {
             return describeNamed(request, caller);
         }
@@ -280,7 +280,7 @@ final class ShareOffsets {
 
     CompletableFuture<DeleteShareGroupOffsetsResponseData> delete(
             DeleteShareGroupOffsetsRequestData request, CallerContext caller) {
-        admission.ledgerOf(request.groupId());
+        admission.useOffsets(request.groupId());
         DeleteShareGroupOffsetsRequestData allowed =
                 new DeleteShareGroupOffsetsRequestData().setGroupId(request.groupId());
         List<DeleteShareGroupOffsetsResponseTopic> denied = new ArrayList<>();

@@ -151,14 +151,14 @@ final class ShareStates implements Persister {
                 InitializeShareGroupStateResult::topicsData);
     }
 
-    /** The state coordinators drop the state of a deleted topic, and reject requests about it. */
+    /** The state coordinators drop the state of a topic that is gone, and reject requests for it. */
     @Override
     public CompletableFuture<DeleteShareGroupStateResult> deleteState(
             DeleteShareGroupStateParameters request) {
         String group = request.groupTopicPartitionData().groupId();
         List<TopicData<PartitionIdData>> wanted = request.groupTopicPartitionData().topicsData();
         TopicDirectory known = topics.get();
-        return delete(group, filter(wanted, (id, _) -> known.name(id).isPresent()))
+        return delete(group, filter(wanted, (id, _) -> known.existsOrIsKept(id)))
                 .thenApply(results ->
                         new DeleteShareGroupStateResult.Builder()
                                 .setTopicsData(outcomes(wanted, results))

@@ -13,11 +13,13 @@ final class TopicDirectory {
     private final long version;
     private final boolean linked;
     private final Map<String, GroupTopics.Topic> byName;
+    private final Set<TopicId> kept;
     private final Map<Uuid, String> names = new HashMap<>();
 
     TopicDirectory(GroupTopics topics) {
         version = topics.version();
         linked = topics.linked();
+        kept = topics.kept();
         byName = topics.topics();
         byName.forEach((name, topic) -> names.put(uuid(topic.id()), name));
     }
@@ -32,6 +34,13 @@ final class TopicDirectory {
 
     Optional<String> name(Uuid id) {
         return Optional.ofNullable(names.get(id));
+    }
+
+    /** Whether the topic exists or can be undeleted; only then can it have share state. */
+    boolean existsOrIsKept(Uuid id) {
+        return names.containsKey(id)
+                || kept.contains(
+                        new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits()));
     }
 
     boolean has(String topic) {

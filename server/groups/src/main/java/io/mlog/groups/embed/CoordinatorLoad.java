@@ -29,6 +29,7 @@ public final class CoordinatorLoad {
     private final PartitionLoad reader;
     private final CoordinatorPlayback<CoordinatorRecord> playback;
     private final ShiftedLog log = new ShiftedLog();
+    private volatile boolean cancelled;
     private long reportedOffset;
     private long records;
     private long bytes;
@@ -119,7 +120,12 @@ public final class CoordinatorLoad {
         return log;
     }
 
+    boolean isCancelled() {
+        return cancelled;
+    }
+
     void cancel() {
+        cancelled = true;
         reader.cancel();
     }
 

@@ -15,6 +15,9 @@ public interface CoordinatorRecords {
      */
     Optional<Runnable> replay(CoordinatorLoad load);
 
+    /** Operations that are scheduled from now on find the loaded state. Must not block. */
+    default void serving(int partition) {}
+
     /** The coordinator is about to append the records, whose headers may still be changed. */
     default void appending(MemoryRecords records) {}
 

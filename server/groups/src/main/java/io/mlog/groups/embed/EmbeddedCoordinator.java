@@ -9,6 +9,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.services.TopicLoads;
 import io.mlog.services.Workers;
+import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,10 +28,13 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.Exit;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
@@ -57,6 +61,8 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     private final MetricsRegistry yammer = new MetricsRegistry();
     private final Metrics metrics = new Metrics();
     private final GroupCoordinatorService service;
+    private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
+    private final KeptOffsets kept;
     private final GroupConfigManager configs;
     private final CoordinatorTopics known;
     private final TopicUpdates feed;
@@ -87,11 +93,15 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         loaderThread =
                 workers.bounded(
                         "group-loader", 1, Integer.MAX_VALUE, Workers.OnFailure.STOP_BROKER);
+        kept =
+                new KeptOffsets(
+                        new KeptPartition.Context(
+                                this::runtime, logs, shareStates, time, timer, writeTimeoutMs));
         loader =
                 new LogLoader(
                         logs,
                         loads,
-                        new GroupRecords(observer, memory, time, offsetsClock),
+                        new GroupRecords(observer, memory, kept, time, offsetsClock),
                         loaderThread,
                         (partition, epoch) -> requests().onElection(partition, epoch),
                         (partition, epoch) -> requests().onResignation(partition, epoch));
@@ -114,11 +124,35 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                                                 new CallerAuthorizer(), metrics, "authorizer")))
                         .withPartitionMetadataClient(endOffsets)
                         .build();
+        runtime = runtimeOf(service);
         service.startup(() -> OffsetsTopic.PARTITIONS);
         deletedTopicsThread =
                 workers.limitedByCallers("group-deleted-topics", 1, Workers.OnFailure.LOG);
-        known = new CoordinatorTopics(service, deletedTopicsThread);
+        known = new CoordinatorTopics(service, runtime, deletedTopicsThread);
         feed = new TopicUpdates(known::apply, workers);
+    }
+
+    // The service has no accessor for its runtime, and reflection loses the type arguments.
+    @SuppressWarnings("unchecked")
+    private static CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtimeOf(
+            GroupCoordinatorService service) {
+        try {
+            Field field = GroupCoordinatorService.class.getDeclaredField("runtime");
+            field.setAccessible(true);
+            return (CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord>)
+                    field.get(service);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Kafka's group coordinator has no field 'runtime'", e);
+        }
+    }
+
+    private CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime() {
+        return runtime;
+    }
+
+    /** The offsets of deleted topics. */
+    public KeptOffsets kept() {
+        return kept;
     }
 
     /** The object that answers requests. */

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupRecords implements CoordinatorRecords {
     private final RecordObserver observer;
     private final GroupMemory memory;
+    private final KeptOffsets kept;
     private final Time time;
     private final OffsetsClock clock;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
@@ -43,7 +44,13 @@ final class GroupRecords implements CoordinatorRecords {
         SELECTED
     }
 
-    GroupRecords(RecordObserver observer, GroupMemory memory, Time time, OffsetsClock clock) {
+    GroupRecords(
+            RecordObserver observer,
+            GroupMemory memory,
+            KeptOffsets kept,
+            Time time,
+            OffsetsClock clock) {
+        this.kept = kept;
         this.observer = observer;
         this.memory = memory;
         this.time = time;
@@ -54,7 +61,8 @@ final class GroupRecords implements CoordinatorRecords {
     public Optional<Runnable> replay(CoordinatorLoad load) {
         int partition = load.partition();
         PartitionLedger ledger = memory.newLedger();
-        Replay replay = new Replay(load, ledger);
+        KeptPartition keptState = kept.loading(load, ledger);
+        Replay replay = new Replay(load, ledger, keptState.ledger());
         observer.loading(partition);
         if (memory.isOversized(partition)) {
             load.scan(batch -> replay.read(Pass.COUNT, batch));
@@ -71,13 +79,20 @@ final class GroupRecords implements CoordinatorRecords {
         }
         return Optional.of(() -> {
             observer.loadingEnds(partition, load.epoch());
+            kept.loaded(partition, keptState);
             memory.loaded(partition, ledger);
         });
     }
 
     @Override
+    public void serving(int partition) {
+        kept.serving(partition);
+    }
+
+    @Override
     public void unloaded(int partition, boolean loadFollows) {
         memory.leads(partition, loadFollows);
+        kept.unloaded(partition);
     }
 
     /**
@@ -125,6 +140,7 @@ final class GroupRecords implements CoordinatorRecords {
                     decoded,
                     record.valueSize());
         }
+        kept.appended(partition, decoded);
         if (batch.isTransactional()) {
             observer.staged(partition, batch.producerId(), decoded);
         } else {
@@ -137,10 +153,12 @@ final class GroupRecords implements CoordinatorRecords {
         private final CoordinatorLoad load;
         private final int partition;
         private final PartitionLedger ledger;
+        private final KeptLedger keptLedger;
         private final Map<String, String> topicNames = new HashMap<>();
         private final Map<Uuid, Uuid> topicIds = new HashMap<>();
 
-        Replay(CoordinatorLoad load, PartitionLedger ledger) {
+        Replay(CoordinatorLoad load, PartitionLedger ledger, KeptLedger keptLedger) {
+            this.keptLedger = keptLedger;
             this.load = load;
             this.partition = load.partition();
             this.ledger = ledger;
@@ -179,6 +197,13 @@ final class GroupRecords implements CoordinatorRecords {
         }
 
         private void readRecord(Pass pass, RecordBatch batch, Record record) {
+            KeptRecord keptRecord = KeptRecord.read(record);
+            if (keptRecord != null) {
+                if (pass != Pass.COUNT) {
+                    keptLedger.apply(keptRecord);
+                }
+                return;
+            }
             CoordinatorRecord decoded = load.decode(serde, record);
             if (decoded == null) {
                 return;
@@ -204,6 +229,7 @@ final class GroupRecords implements CoordinatorRecords {
             }
             load.playback()
                     .replay(record.offset(), batch.producerId(), batch.producerEpoch(), decoded);
+            keptLedger.note(decoded);
             if (batch.isTransactional()) {
                 observer.staged(partition, batch.producerId(), decoded);
             } else {
@@ -229,6 +255,10 @@ final class GroupRecords implements CoordinatorRecords {
                     && record.value() != null
                     && record.value().message() instanceof OffsetCommitValue value) {
                 key.setTopic(topicNames.computeIfAbsent(key.topic(), name -> name));
+                if (value.topicId().equals(Uuid.ZERO_UUID)) {
+                    // Otherwise the offset would also match an earlier topic with this name.
+                    value.setTopicId(kept.topicId(key.topic()));
+                }
                 value.setTopicId(topicIds.computeIfAbsent(value.topicId(), id -> id));
                 if (value.metadata().isEmpty()) {
                     value.setMetadata("");

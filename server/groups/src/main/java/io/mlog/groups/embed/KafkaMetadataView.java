@@ -100,7 +100,7 @@ public final class KafkaMetadataView {
         return other != null && one.id().equals(other.id());
     }
 
-    private static Uuid uuid(TopicId id) {
+    static Uuid uuid(TopicId id) {
         return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
     }
 }

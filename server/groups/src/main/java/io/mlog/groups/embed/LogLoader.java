@@ -202,6 +202,7 @@ public final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
         public void loaded() {
             beforeServing.orElseThrow().run();
             done.complete(load.summary(startMs));
+            records.serving(load.partition());
         }
 
         @Override

@@ -105,6 +105,12 @@ final class GroupAccount {
         return offsets.containsKey(topic);
     }
 
+    boolean hasPendingOffsets(String topic) {
+        return pending.values().stream()
+                .flatMap(staged -> staged.keySet().stream())
+                .anyMatch(at -> at.topic().equals(topic));
+    }
+
     /** The bytes of that offset's metadata; negative when there is no such offset. */
     long metadataBytes(String topic, int partition) {
         PartitionTable table = offsets.get(topic);

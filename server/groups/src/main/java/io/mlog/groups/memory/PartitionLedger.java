@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.generated.LegacyOffsetCommitKey;
@@ -392,6 +394,23 @@ public final class PartitionLedger {
 
     public synchronized boolean hasTopic(String group, String topic) {
         return of(group, false, account -> account.hasTopic(topic));
+    }
+
+    /** The groups with offsets under that name, or with share state of that topic. */
+    public synchronized Set<String> loadedGroupsWith(String topic, Uuid topicId) {
+        return accounts.values().stream()
+                .filter(account -> account.loaded)
+                .filter(account ->
+                        account.hasTopic(topic)
+                                || account.hasPendingOffsets(topic)
+                                || account.sharePartitions.topicIds().contains(topicId))
+                .map(account -> account.name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether the group is a share group that has had state in any topic. */
+    public synchronized boolean isShareGroup(String group) {
+        return !sharePartitions(group).equals(SharePartitions.NONE);
     }
 
     /** The bytes of that offset's metadata; negative when there is no such offset. */

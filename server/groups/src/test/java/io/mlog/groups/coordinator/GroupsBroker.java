@@ -19,6 +19,7 @@ import io.mlog.services.Workers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,7 @@ final class GroupsBroker implements AutoCloseable {
     final FakeCreation creation = new FakeCreation(this);
     private final Map<String, GroupTopics.Topic> topics = new LinkedHashMap<>();
     private final CompletableFuture<Throwable> bug = new CompletableFuture<>();
+    private final Set<TopicId> kept = new HashSet<>();
     private long topicsVersion;
     private boolean linked;
 
@@ -112,6 +114,8 @@ final class GroupsBroker implements AutoCloseable {
     }
 
     TopicId topic(String name, TopicId id, int partitions) {
+        kept.remove(id);
+        topics.values().removeIf(topic -> topic.id().equals(id));
         topics.put(name, new GroupTopics.Topic(id, Collections.nCopies(partitions, Set.of())));
         tellTopics();
         return id;
@@ -122,6 +126,18 @@ final class GroupsBroker implements AutoCloseable {
         tellTopics();
     }
 
+    /** Deletes the topic, which {@link #topic(String, TopicId, int)} can then undelete. */
+    void keepTopic(TopicId id) {
+        topics.values().removeIf(topic -> topic.id().equals(id));
+        kept.add(id);
+        tellTopics();
+    }
+
+    void discardTopic(TopicId id) {
+        kept.remove(id);
+        tellTopics();
+    }
+
     void link() {
         linked = true;
         tellTopics();
@@ -129,7 +145,7 @@ final class GroupsBroker implements AutoCloseable {
 
     private void tellTopics() {
         topicsVersion++;
-        groups.metadataChanged(new GroupTopics(topicsVersion, topics, linked));
+        groups.metadataChanged(new GroupTopics(topicsVersion, topics, linked, Set.copyOf(kept)));
     }
 
     /** Leads everything from now on, and has loaded it. */
