@@ -3,6 +3,8 @@ package io.mlog.shares;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -45,6 +48,7 @@ public final class TestBroker {
 
     private final Map<String, TopicImage> topics = new HashMap<>();
     private final Map<ConfigOwner, Map<String, String>> configs = new HashMap<>();
+    private final Map<TopicId, KeptTopic> kept = new HashMap<>();
     private final Map<Integer, BrokerImage> brokers = new HashMap<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -90,6 +94,34 @@ public final class TestBroker {
         publish();
     }
 
+    /** Deletes a topic so that it can be undeleted. */
+    public void keepTopic(String name) {
+        TopicImage topic = Objects.requireNonNull(topics.remove(name));
+        kept.put(
+                topic.id(),
+                new KeptTopic(
+                        topic.id(),
+                        name,
+                        new KeptTopic.Deletion(),
+                        image.appliedIndex(),
+                        KeptTopic.UNDATED,
+                        topic.configs(),
+                        topic.partitions(),
+                        Map.of()));
+        publish();
+    }
+
+    public void undeleteTopic(String name, String newName) {
+        KeptTopic topic = Objects.requireNonNull(kept.remove(idOf(name)));
+        topics.put(newName, new TopicImage(newName, topic.id(), topic.partitions(), Map.of()));
+        publish();
+    }
+
+    public void discardTopic(String name) {
+        kept.remove(idOf(name));
+        publish();
+    }
+
     public void configure(String group, String name, Object value) {
         Map<String, String> set = new HashMap<>(image.configs(ConfigOwner.group(group)));
         set.put(name, value.toString());
@@ -113,7 +145,15 @@ public final class TestBroker {
                         9,
                         0,
                         configs,
-                        AccessImage.EMPTY);
+                        AccessImage.EMPTY,
+                        image.balance(),
+                        image.remote(),
+                        image.schemaIds(),
+                        image.loweredMinIsr(),
+                        image.missedOffsets(),
+                        image.defaults(),
+                        image.links(),
+                        KeptImage.of(kept, Map.of(), Map.of()));
     }
 
     private final class Users implements Callers {

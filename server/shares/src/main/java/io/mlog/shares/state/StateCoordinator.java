@@ -1,8 +1,6 @@
 package io.mlog.shares.state;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.groups.GroupTopics;
 import io.mlog.groups.embed.KafkaMetadataView;
 import io.mlog.groups.embed.LogLoader;
 import io.mlog.groups.embed.SilentRuntimeMetrics;
@@ -11,11 +9,8 @@ import io.mlog.services.CoordinatorLog;
 import io.mlog.services.FindingReport;
 import io.mlog.services.TopicLoads;
 import io.mlog.shares.cluster.ShareContext;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,7 +50,7 @@ public final class StateCoordinator {
     private volatile @Nullable Running running;
 
     // Owned by the executor.
-    private Map<String, GroupTopics.Topic> topics = Map.of();
+    private final StatefulTopics topics;
     private boolean closed;
 
     private record Running(
@@ -73,12 +68,13 @@ public final class StateCoordinator {
         this.broker = broker;
         this.executor = executor;
         this.ledger = new StateLedger(broker.memory(), () -> broker.image().brokers().size());
+        topics = new StatefulTopics(ledger);
         loads = new TopicLoads(InternalTopics.SHARE_GROUP_STATE, "share groups", broker.timer());
         loader =
                 new LogLoader(
                         broker.stateLogs(),
                         loads,
-                        new StateRecords(broker::image, ledger),
+                        new StateRecords(broker::image, topics, ledger),
                         executor,
                         (partition, epoch) -> runningService().onElection(partition, epoch),
                         (partition, epoch) -> runningService().onResignation(partition, epoch));
@@ -141,30 +137,10 @@ public final class StateCoordinator {
         }
     }
 
-    /** The coordinator needs only the IDs of topics and their numbers of partitions. */
     private void followTopics(Running current, MetadataImage image) {
-        if (image.topicsByName().size() == topics.size()
-                && image.topicsByName().values().stream().allMatch(this::isKnown)) {
-            return;
-        }
-        Map<String, GroupTopics.Topic> next = new HashMap<>();
-        for (TopicImage topic : image.topicsByName().values()) {
-            next.put(
-                    topic.name(),
-                    new GroupTopics.Topic(
-                            topic.id(), Collections.nCopies(topic.partitions().size(), Set.of())));
-        }
-        GroupTopics view = new GroupTopics(image.appliedIndex(), next);
-        topics = view.topics();
-        KafkaMetadataView.Step step = current.view.next(view);
-        current.service.onMetadataUpdate(step.delta(), step.image());
-    }
-
-    private boolean isKnown(TopicImage topic) {
-        GroupTopics.Topic known = topics.get(topic.name());
-        return known != null
-                && known.id().equals(topic.id())
-                && known.racks().size() == topic.partitions().size();
+        topics.changed(image)
+                .map(current.view::next)
+                .ifPresent(step -> current.service.onMetadataUpdate(step.delta(), step.image()));
     }
 
     private Running start() {

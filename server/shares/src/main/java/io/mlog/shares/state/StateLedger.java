@@ -1,5 +1,6 @@
 package io.mlog.shares.state;
 
+import io.mlog.model.TopicId;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.ArrayDeque;
@@ -27,6 +28,9 @@ import org.apache.kafka.server.share.fetch.RecordState;
  * <p>The group coordinator has paid for each key with a few ranges of offsets. Further ranges draw
  * on a third of {@link MemoryKind#SHARE_GROUPS}. That third is divided among the brokers, because a
  * failover can move all partitions of the state topic to one of them.
+ *
+ * <p>The state of a deleted topic that can be undeleted counts against neither limit; see {@link
+ * StatefulTopics}.
  */
 final class StateLedger {
     static final int RANGE_BYTES = 36;
@@ -34,11 +38,13 @@ final class StateLedger {
     private static final int KEY_BYTES = 1_500;
     private static final int COPIES_OF_GROUP = 3;
     private static final int PARTS_OF_SHARE = 3;
+    private static final int KEPT_PARTS_OF_GROUPS = 4;
 
     private final MemoryBudget budget;
     private final IntSupplier brokers;
     private final Map<StateKey, Account> accounts = new HashMap<>();
     private final Set<StateKey> unread = new HashSet<>();
+    private Set<TopicId> kept = Set.of();
     private long keyBytes;
     private long rangeBytes;
 
@@ -64,6 +70,7 @@ final class StateLedger {
 
         private final ArrayDeque<Ranges> entries = new ArrayDeque<>(2);
         private long startOffset = -1;
+        private boolean kept;
 
         /** An upper bound: the coordinator merges ranges that overlap or touch. */
         long ranges() {
@@ -129,19 +136,47 @@ final class StateLedger {
         Account account = accounts.get(key);
         if (account == null) {
             account = new Account();
+            account.kept = kept.contains(key.topic());
             accounts.put(key, account);
-            keyBytes += bytesOf(key);
+            count(key, account, 1);
         }
         long before = account.bytes();
         account.add(startOffset, ranges);
-        count(account.bytes() - before);
+        count(account.kept ? 0 : account.bytes() - before);
     }
 
     private void remove(StateKey key) {
         Account account = accounts.remove(key);
         if (account != null) {
-            keyBytes -= bytesOf(key);
-            count(-account.bytes());
+            count(key, account, -1);
+        }
+    }
+
+    /** Takes the IDs of the kept topics, and returns the bytes of those that have state here. */
+    synchronized Map<TopicId, Long> keep(Set<TopicId> topics) {
+        kept = topics;
+        Map<TopicId, Long> bytes = new HashMap<>();
+        accounts.forEach((key, account) -> {
+            if (account.kept != topics.contains(key.topic())) {
+                count(key, account, -1);
+                account.kept = !account.kept;
+                count(key, account, 1);
+            }
+            if (account.kept) {
+                bytes.merge(key.topic(), bytesOf(key) + account.bytes(), Long::sum);
+            }
+        });
+        return bytes;
+    }
+
+    long keptLimitBytes() {
+        return budget.admissionBytes(MemoryKind.GROUPS) / KEPT_PARTS_OF_GROUPS;
+    }
+
+    private void count(StateKey key, Account account, int sign) {
+        if (!account.kept) {
+            keyBytes += sign * bytesOf(key);
+            count(sign * account.bytes());
         }
     }
 

@@ -12,15 +12,17 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 
 /**
- * Counts the share coordinator's records in the ledger. A load skips the state of deleted topics,
- * because no coordinator may have run when they were deleted.
+ * Counts the share coordinator's records in the ledger. A load skips the state of topics that are
+ * gone, because no coordinator may have run when they were deleted.
  */
 final class StateRecords implements CoordinatorRecords {
     private final Supplier<MetadataImage> metadata;
+    private final StatefulTopics topics;
     private final StateLedger ledger;
     private final ShareCoordinatorRecordSerde serde = new ShareCoordinatorRecordSerde();
 
-    StateRecords(Supplier<MetadataImage> metadata, StateLedger ledger) {
+    StateRecords(Supplier<MetadataImage> metadata, StatefulTopics topics, StateLedger ledger) {
+        this.topics = topics;
         this.metadata = metadata;
         this.ledger = ledger;
     }
@@ -39,7 +41,7 @@ final class StateRecords implements CoordinatorRecords {
                 continue;
             }
             StateKey key = StateLedger.keyOf(decoded);
-            if (image.topic(key.topic()).isPresent()) {
+            if (topics.includes(image, key.topic())) {
                 load.playback()
                         .replay(
                                 record.offset(),

@@ -179,6 +179,79 @@ class StateCoordinatorTest implements StateLogs {
     }
 
     @Test
+    void theStateOfAKeptTopicSurvivesPruningAndAppliesUnderANewName() {
+        start();
+        write(KEY, 2, 4, 6).join();
+        long end = log.endOffset();
+        broker.keepTopic("jobs");
+        follow();
+
+        restart(20);
+        Await.eventually("the log is pruned", () -> log.startOffset() >= end);
+        restart(NEVER_MS);
+        follow();
+        broker.undeleteTopic("jobs", "jobs-undeleted");
+        follow();
+
+        assertThat(stored(KEY)).isEqualTo("2: 4 6");
+    }
+
+    @Test
+    void theStateOfAKeptTopicCountsAgainstNoLimitUntilItIsUndeleted() {
+        start();
+        write(KEY, 0, everyOther(100)).join();
+        long used = broker.usedBytes();
+
+        broker.keepTopic("jobs");
+        follow();
+        assertThat(broker.usedBytes()).isZero();
+
+        broker.undeleteTopic("jobs", "jobs");
+        follow();
+        assertThat(broker.usedBytes()).isPositive().isEqualTo(used);
+    }
+
+    @Test
+    void theStateOfADiscardedTopicIsDropped() {
+        start();
+        broker.keepTopic("jobs");
+        follow();
+        assertThat(coordinator.ledger().contains(KEY)).isTrue();
+
+        broker.discardTopic("jobs");
+        follow();
+
+        assertThat(coordinator.ledger().contains(KEY)).isFalse();
+    }
+
+    @Test
+    void theOldestKeptStateIsDroppedWhenTooMuchIsKept() {
+        broker.topic("mails", 1, 1, 0, Map.of());
+        start();
+        String group = "g".repeat((int) (coordinator.ledger().keptLimitBytes() / 5 / 10));
+        List<StateKey> older = new ArrayList<>();
+        List<StateKey> newer = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            older.add(new StateKey(group + i, TestBroker.idOf("mails"), 0));
+            newer.add(new StateKey(group + i, KEY.topicId(), 0));
+        }
+        Stream.concat(older.stream(), newer.stream())
+                .forEach(key -> eventually(() -> client.initialize(key, 1, 7)));
+
+        try (LogLines lines = LogLines.of(StatefulTopics.class)) {
+            broker.keepTopic("mails");
+            follow();
+            assertThat(older).allMatch(coordinator.ledger()::contains);
+            broker.keepTopic("jobs");
+            follow();
+
+            assertThat(lines.has("dropping the share state", "mails")).isTrue();
+        }
+        assertThat(older).noneMatch(coordinator.ledger()::contains);
+        assertThat(newer).allMatch(coordinator.ledger()::contains);
+    }
+
+    @Test
     void aWriteForADeletedGroupDoesNotReachANewGroupWithTheSameStateEpoch() {
         start();
         client.delete(KEY).join();
@@ -430,6 +503,12 @@ class StateCoordinatorTest implements StateLogs {
         coordinator.update();
         eventually(() -> client.initialize(KEY, 1, -1));
         client.read(KEY, 0).join();
+    }
+
+    /** Returns when the coordinator has acted on the present metadata. */
+    private void follow() {
+        coordinator.update();
+        CompletableFuture.runAsync(() -> {}, executor).join();
     }
 
     private void restart(int pruneIntervalMs) {
