@@ -143,6 +143,15 @@ public record ReturnPlan(List<Partition> partitions) {
                 .forEach(log ->
                         byBroker.computeIfAbsent(log.brokerId(), _ -> new ArrayList<>())
                                 .add(new Range(log.startOffset(), log.endOffset())));
+        List<Range> all = new ArrayList<>();
+        for (List<Range> ranges : byBroker.values()) {
+            all.addAll(ranges);
+            long first = firstUsable(ranges, stored);
+            // A leader replaces a log that ends before the remote log.
+            boolean behind = !stored.isEmpty() && ranges.getLast().to < stored.end();
+            ranges.removeIf(range -> behind || range.from < first);
+        }
+        byBroker.values().removeIf(List::isEmpty);
         int best =
                 byBroker.entrySet().stream()
                         .max(Comparator.comparingLong(each -> size(each.getValue())))
@@ -157,12 +166,8 @@ public record ReturnPlan(List<Partition> partitions) {
                             .map(gap -> new Range(gap.from(), gap.to()))
                             .toList();
             returned.addAll(uncovered(new Range(stored.start(), stored.end()), gaps));
-        }
-        List<Range> all = new ArrayList<>(returned);
-        if (!stored.isEmpty()) {
             all.add(new Range(stored.start(), stored.end()));
         }
-        byBroker.values().forEach(all::addAll);
         int epoch = lastEpoch(logsOf(best, logs));
         List<Integer> alike =
                 byBroker.keySet().stream()
@@ -175,6 +180,20 @@ public record ReturnPlan(List<Partition> partitions) {
                 stored.bytes() + logsOf(best, logs).stream().mapToLong(KeptReplica::bytes).sum(),
                 uncovered(span(all), returned),
                 away.stream().sorted().toList());
+    }
+
+    /**
+     * The offset from which a broker's ascending ranges may come back, or 0. Readers prefer the
+     * local log, so a hole in it would hide the records that the remote log has there.
+     */
+    public static long firstUsable(List<Range> ranges, RemoteLog stored) {
+        for (int i = ranges.size() - 1; i > 0; i--) {
+            long from = Math.max(ranges.get(i - 1).to, stored.start());
+            if (from < Math.min(ranges.get(i).from, stored.end())) {
+                return ranges.get(i).from;
+            }
+        }
+        return 0;
     }
 
     private static List<KeptReplica> logsOf(int broker, List<KeptReplica> logs) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.kept.ReturnPlan.Range;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,23 @@ class ReturnPlanTest {
 
         assertThat(first(plan).holders().brokers()).containsExactly(2, 3);
         assertThat(first(plan).missing()).containsExactly(new Range(0, 5), new Range(40, 50));
+    }
+
+    @Test
+    void aLocalLogNeverHidesRemoteRecords() {
+        RemoteLog stored =
+                new RemoteLog(
+                        10, 50, -1, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE);
+        KeptTopic kept =
+                DELETED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED))
+                        .withRemote(Map.of(0, stored));
+        List<KeptReplica> found = List.of(piece(1, 0, 45), piece(2, 5, 20), piece(2, 40, 60));
+
+        ReturnPlan.Partition plan = first(ReturnPlan.of(kept, found, Set.of()));
+
+        assertThat(plan.holders().brokers()).containsExactly(2);
+        assertThat(plan.offsets()).isEqualTo(new Range(10, 60));
+        assertThat(plan.missing()).containsExactly(new Range(0, 10));
     }
 
     private static ReturnPlan deleted(Set<Integer> unreachable, KeptReplica... logs) {
