@@ -157,14 +157,14 @@ public final class ChangePreview {
 
     /** Brokers with different startup settings can disagree, and then the final effect counts. */
     private static Effect sum(Effect one, Effect other) {
-        return isFinal(other) ? sum(other, one, other.partitions()) : sum(one, other, one.partitions());
+        return isFinal(other) ? add(other, one, other.partitions()) : add(one, other, one.partitions());
     }
 
     private static Effect sumOfTopics(Effect one, Effect other) {
-        return sum(one, other, one.partitions() + other.partitions());
+        return add(one, other, one.partitions() + other.partitions());
     }
 
-    private static Effect sum(Effect one, Effect other, int partitions) {
+    private static Effect add(Effect one, Effect other, int partitions) {
         return new Effect(
                 one.topic(),
                 one.kind(),

@@ -41,7 +41,7 @@ final class IntendedSettings {
             before.put(config.name(), layers.values().iterator().next());
             for (String name : List.of(setting, config.defaultName())) {
                 if (request.settings().containsKey(name)) {
-                    Optional<String> value = request.settings().get(name).map(String::strip);
+                    Optional<String> value = request.settings().getOrDefault(name, Optional.empty()).map(String::strip);
                     stored.compute(setting, (_, _) -> value.orElse(null));
                     if (appliesHere) {
                         layers.compute(
@@ -52,9 +52,12 @@ final class IntendedSettings {
             }
             after.put(config.name(), layers.values().iterator().next());
         }
-        if (request.settings().containsKey(KeptImage.WINDOW)) {
-            stored.compute(KeptImage.WINDOW, (_, _) -> request.settings().get(KeptImage.WINDOW).orElse(null));
-        }
+        request.settings()
+                .forEach((name, value) -> {
+                    if (name.equals(KeptImage.WINDOW)) {
+                        stored.compute(name, (_, _) -> value.orElse(null));
+                    }
+                });
         changed =
                 owner.isEmpty() || request.settings().isEmpty()
                         ? image

@@ -263,11 +263,10 @@ class ApplyTest {
                             ~ retention.ms: 604800000 -> 1000
                         ~ configs of group diff.g
                             ~ share.delivery.count.limit: 3 -> 2
-                        warning: topic diff.a: retention.ms falls from 604800000 to 1000 (7 days to 1 second), which deletes older records: no records at present. This can be undone for 24 hours, unless a disk fills up: see 'mlog --brokers=%s topic deleted'.
+                        warning: topic diff.a: retention.ms falls from 604800000 to 1000 (7 days to 1 second), which deletes older records: no records at present. This can be undone for 24 hours, unless a disk fills up: see 'mlog topic deleted'.
                         warning: configs of group diff.g: share.delivery.count.limit falls from 3 to 2, so failed records are discarded sooner
                         dry run: 2 changes planned
-                        """
-                                .formatted(broker.address()));
+                        """);
         assertThat(apply(shorter).err()).contains("add --yes");
         assertThat(export("diff.")).isEqualTo(before);
 
