@@ -334,7 +334,13 @@ class KeptObjectsTest {
         TopicIdPartition id = new TopicIdPartition(topic, 0);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         log.tiering.download(
-                id, StoredTopics.logOf(log.image(), id), batches -> all.writeBytes(batches.array()));
+                id,
+                StoredTopics.logOf(log.image(), id),
+                batches -> {
+                    byte[] bytes = new byte[batches.remaining()];
+                    batches.get(bytes);
+                    all.writeBytes(bytes);
+                });
         return all.toByteArray();
     }
 

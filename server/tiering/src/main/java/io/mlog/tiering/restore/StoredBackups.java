@@ -144,7 +144,7 @@ final class StoredBackups {
         for (Erasure erasure : erasures) {
             erased.put(erasure.topic(), StoredTopics.logsOf(later, erasure.topic()));
         }
-        return erased;
+        return Map.copyOf(erased);
     }
 
     private Optional<BackupContents> read(Backup backup) throws IOException {
