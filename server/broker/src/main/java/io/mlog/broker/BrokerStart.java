@@ -4,6 +4,7 @@ import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;
 import io.mlog.broker.disk.JournalMaintenance;
+import io.mlog.broker.disk.KeptLogs;
 import io.mlog.broker.disk.LogCompaction;
 import io.mlog.broker.disk.LogMaintenance;
 import io.mlog.broker.disk.LogMetrics;
@@ -266,6 +267,7 @@ final class BrokerStart {
         closing.onEnd(() -> recovered.cancel(false));
         Reconciler reconciler = recover(broker, member, features, recovery);
         recovered.complete(reconciler);
+        features.add(new KeptLogs(broker, reconciler));
         afterRecovery(features, broker, member);
 
         // The stop runs these steps from the last to the first.

@@ -69,6 +69,10 @@ record FollowerTruncation(
             new LinkTruncation(replica, wanted).saveLocalTail(offset);
         } else {
             lost.save(replica);
+            Undeletion undeletion = replica.undeletion();
+            if (undeletion != null && lost.isEmpty() && !replica.log().isDamaged()) {
+                undeletion.saveFrom(offset, replica.log());
+            }
         }
         if (remoteEnd != null) {
             remoteEnd.localOnly().saveMissing(replica);

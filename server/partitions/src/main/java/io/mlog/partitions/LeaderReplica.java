@@ -122,6 +122,11 @@ final class LeaderReplica implements Role {
         decided();
     }
 
+    /** Whether the high watermark includes everything that earlier leaders have committed. */
+    boolean isSettled() {
+        return leadership.settled();
+    }
+
     boolean hasFollowers() {
         return leadership.hasFollowers();
     }

@@ -119,7 +119,8 @@ final class LinkedLeader {
 
     /**
      * Aborts the open transactions that began in copied batches. A write can pass Kafka's fence
-     * after the last check of a cutover, and no coordinator in this cluster would end it.
+     * after the last check of a cutover, and no coordinator in this cluster would end it. The same
+     * applies to the transactions that were open when an undeleted topic was deleted.
      */
     void abortCopiedTransactions(int firstEpoch) {
         // The end is -1 once retention has removed all copied batches.

@@ -124,6 +124,11 @@ public final class Partition implements FetchTarget {
 
     // ---- metadata
 
+    /** Marks the topic as undeleted. Call it before {@link #apply}. */
+    public void undeleted(Undeletion undeletion) {
+        replica.undeletion(undeletion);
+    }
+
     /** Applies a changed configuration. Any thread. */
     public void update(PartitionSettings settings, LogConfig logConfig) {
         replica.locked(() -> {
@@ -210,6 +215,10 @@ public final class Partition implements FetchTarget {
             } else if (view.link() instanceof LinkView.Writable writable
                     && writable.firstEpoch() > 0) {
                 leader.linked().abortCopiedTransactions(writable.firstEpoch());
+            }
+            Undeletion undeletion = replica.undeletion();
+            if (undeletion != null && view.link() instanceof LinkView.Writable) {
+                leader.linked().abortCopiedTransactions(undeletion.leaderEpoch());
             }
         }
     }
@@ -337,6 +346,27 @@ public final class Partition implements FetchTarget {
     /** First offset not known to be committed. Any thread. */
     public long highWatermark() {
         return replica.readableEnd();
+    }
+
+    /**
+     * The epoch in which this replica leads, or led until it was stopped, if its high watermark
+     * includes every committed record; otherwise -1. Any thread.
+     */
+    public int settledEpoch() {
+        replica.lock();
+        try {
+            return replica.role() instanceof LeaderReplica leader && leader.isSettled()
+                    ? leader.leaderEpoch()
+                    : -1;
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** The end of the records from before the topic's undeletion; 0 without one. Any thread. */
+    public long undeletedEndOffset() {
+        Undeletion undeletion = replica.undeletion();
+        return undeletion == null ? 0 : undeletion.endOffset(log());
     }
 
     /** First offset that consumers of committed records may not read. Any thread. */

@@ -80,6 +80,10 @@ final class ProducerAdmission {
         SequenceOutcome judged =
                 producers.check(
                         producerId, epoch, sequence, BatchHeader.recordCount(batch, at), nowMs);
+        Undeletion undeletion = replica.undeletion();
+        if (undeletion != null) {
+            judged = undeletion.review(replica, batch, at, judged);
+        }
         AppendOutcome known = outcome(SharedProducerIds.review(replica, batch, at, judged));
         if (known != null) {
             return known;

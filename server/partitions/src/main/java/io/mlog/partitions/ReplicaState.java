@@ -63,6 +63,7 @@ final class ReplicaState {
     private volatile SlowDisks slowDisks = SlowDisks.NONE;
     private volatile PartitionSettings settings;
     private volatile LinkView link = LinkView.Writable.UNLINKED;
+    private volatile @Nullable Undeletion undeletion;
     private volatile boolean countedOn;
     private volatile long readableEnd;
     private volatile long stableEnd;
@@ -243,6 +244,15 @@ final class ReplicaState {
 
     void link(LinkView now) {
         link = now;
+    }
+
+    /** Null unless the topic was undeleted. Any thread. */
+    @Nullable Undeletion undeletion() {
+        return undeletion;
+    }
+
+    void undeletion(Undeletion latest) {
+        undeletion = latest;
     }
 
     /** Why a cluster link keeps clients from changing the log; null if none does. Any thread. */

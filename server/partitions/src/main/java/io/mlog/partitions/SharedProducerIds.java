@@ -50,7 +50,7 @@ final class SharedProducerIds {
                 : judged;
     }
 
-    private static boolean hasTimestamp(PartitionLog log, long offset, long timestamp) {
+    static boolean hasTimestamp(PartitionLog log, long offset, long timestamp) {
         RecordsSlice stored = RecordsSlice.EMPTY;
         try {
             stored = log.read(offset, 1, log.logEndOffset(), true);

@@ -103,7 +103,7 @@ public final class DataDirectory implements AutoCloseable {
         this.journal = new Journal(journalFiles, new JournalOwner(random));
         this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints);
         this.opener = new LogOpener(checkpoints, journal, replay, stoppedCleanly, wasSynced);
-        this.kept = new KeptDirectories(store, root, directories);
+        this.kept = new KeptDirectories(store, root, directories, children);
         this.keeper =
                 new LogKeeper(store, directories, kept, checkpoints, journal, replay, this::retire);
         checkpoints.read(fresh);

@@ -34,11 +34,18 @@ public final class KeptDirectories {
     private final FileStore store;
     private final Path root;
     private final PartitionDirectories directories;
+    private final boolean foundAtStart;
 
-    KeptDirectories(FileStore store, Path root, PartitionDirectories directories) {
+    KeptDirectories(
+            FileStore store, Path root, PartitionDirectories directories, List<Path> children) {
         this.store = store;
         this.root = root;
         this.directories = directories;
+        this.foundAtStart = children.stream().anyMatch(KeptDirectories::isKept);
+    }
+
+    public boolean wereFoundAtStart() {
+        return foundAtStart;
     }
 
     /** Whether the path has the ending of a kept directory. No partition's name ends so. */
@@ -127,6 +134,11 @@ public final class KeptDirectories {
             // The directory is being deleted or opened.
         }
         return bytes;
+    }
+
+    /** Whether the directory has records that a truncation has saved. */
+    public boolean hasSavedRecords(TopicIdPartition partition) throws IOException {
+        return store.list(path(partition)).stream().anyMatch(SegmentFiles::isCutFile);
     }
 
     /**

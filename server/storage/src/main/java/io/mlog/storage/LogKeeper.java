@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -43,6 +45,9 @@ public final class LogKeeper {
     private final Journal journal;
     private final JournalReplay replay;
     private final Consumer<PartitionLog> retire;
+
+    /** The closed logs that are neither kept nor deleted yet. */
+    private final Set<PartitionName> unfinished = ConcurrentHashMap.newKeySet();
 
     /** A log that is not open, and that still has its partition's name. */
     public record Closed(FoundPartition partition, KeptState state, boolean neverUsed) {}
@@ -83,6 +88,7 @@ public final class LogKeeper {
         RecoveryPoint point =
                 log.recoveryPoint().orElseGet(() -> checkpoints.recoveryPoint(partition.name()));
         checkpoints.closed(log);
+        unfinished.add(partition.name());
         retire.accept(log);
         LogPosition durable = point == null ? null : point.durable();
         boolean sound = !log.isDamaged() && log.flushedOffset() >= highWatermark;
@@ -100,6 +106,7 @@ public final class LogKeeper {
     /** Describes a log that was not opened since the start, by its checkpoints. */
     public Closed closed(FoundPartition partition) {
         checkpoints.notOpened(partition.name());
+        unfinished.add(partition.name());
         RecoveryPoint point = checkpoints.recoveryPoint(partition.name());
         return new Closed(
                 partition,
@@ -126,7 +133,7 @@ public final class LogKeeper {
             }
             directories.syncRoot();
         });
-        checkpoints.gone(partition.name());
+        finished(partition.name());
     }
 
     /** Deletes a closed log, durably. */
@@ -138,7 +145,17 @@ public final class LogKeeper {
             }
         });
         replay.forget(partition.name());
-        checkpoints.gone(partition.name());
+        finished(partition.name());
+    }
+
+    private void finished(PartitionName name) {
+        checkpoints.gone(name);
+        unfinished.remove(name);
+    }
+
+    /** Whether a closed log of this topic is neither kept nor deleted yet. Does not block. */
+    public boolean isUnfinished(TopicId id) {
+        return unfinished.stream().anyMatch(name -> name.topicId().equals(id));
     }
 
     /** Durably deletes the directories that were set aside and have one of these topic IDs. */

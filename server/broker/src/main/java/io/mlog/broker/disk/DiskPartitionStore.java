@@ -2,6 +2,7 @@ package io.mlog.broker.disk;
 
 import io.mlog.broker.topics.PartitionStore;
 import io.mlog.core.metadata.image.ImageDelta;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -12,17 +13,21 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.PartitionSettings;
 import io.mlog.partitions.ProducerBudget;
 import io.mlog.partitions.ReplayedProducers;
+import io.mlog.partitions.Undeletion;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.FoundPartition;
+import io.mlog.storage.KeptState;
 import io.mlog.storage.LogToOpen;
 import io.mlog.storage.NewLog;
 import io.mlog.storage.OpenProgress;
 import io.mlog.storage.OpenedLog;
+import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.recovery.RecoveryReport;
@@ -31,8 +36,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -53,6 +60,16 @@ public final class DiskPartitionStore implements PartitionStore {
     private final OpenProgress progress;
     private final Map<TopicPartition, Recovered> recovered = new HashMap<>();
     private final Map<TopicPartition, FailedLog> failed = new HashMap<>();
+    private final DeletedReplicas deleted;
+    private final KeptCleanup cleanup;
+
+    /** The logs of undeleted topics that the start has found, and that are not hosted yet. */
+    private final Set<TopicIdPartition> foundAtStart = new HashSet<>();
+
+    /** The kept directories that cannot be brought back until the disk has space. */
+    private final Set<TopicPartition> returnsWithoutSpace = new HashSet<>();
+
+    private MetadataImage latest = MetadataImage.EMPTY;
 
     /**
      * The broker's configuration of logs.
@@ -95,6 +112,8 @@ public final class DiskPartitionStore implements PartitionStore {
         this.recovery = recovery;
         this.creation = creation;
         this.progress = progress;
+        this.deleted = new DeletedReplicas(directory, context.self().brokerId());
+        this.cleanup = new KeptCleanup(directory, context.self().brokerId());
     }
 
     @Override
@@ -103,6 +122,13 @@ public final class DiskPartitionStore implements PartitionStore {
         List<ProducerStates> states = new ArrayList<>();
         Map<TopicId, LogConfig> configs = new HashMap<>();
         for (FoundPartition found : directory.found(recovery)) {
+            if (image.kept().returned().containsKey(found.topicId())) {
+                foundAtStart.add(DeletedReplicas.idOf(found));
+            }
+            if (found.isInPlace() && DeletedReplicas.wasDeleted(image, found)) {
+                deleted.add(image, directory.keeper().closed(found));
+                continue;
+            }
             TopicImage topic = image.topic(found.topicId()).orElse(null);
             if (topic == null
                     || !topic.name().equals(found.topicPartition().topic())
@@ -184,10 +210,17 @@ public final class DiskPartitionStore implements PartitionStore {
             }
         });
         moved.keySet().forEach(recovered::remove);
-        moved.forEach(this::deleteMoved);
+        moved.forEach((name, log) -> deleteMoved(image, name, log));
     }
 
-    private void deleteMoved(TopicPartition name, PartitionLog log) {
+    private void deleteMoved(MetadataImage image, TopicPartition name, PartitionLog log) {
+        KeptImage.Returned returned = image.kept().returned().get(log.topicId());
+        if (returned != null && log.latestEpoch() < returned.leaderEpoch()) {
+            // The topic may have come back without this replica, and without its records.
+            long highWatermark = directory.highWatermark(log);
+            deleted.add(image, directory.keeper().close(log, highWatermark, KeptState.NOT_EXACT));
+            return;
+        }
         try {
             directory.deleteReassignedLog(log);
             LOG.info("{} was reassigned to other brokers; the local replica is deleted", name);
@@ -229,6 +262,9 @@ public final class DiskPartitionStore implements PartitionStore {
             return true;
         }
         Recovered found = recovered.get(name);
+        if (found == null && directory.kept().has(new TopicIdPartition(id, name.partition()))) {
+            return directory.hadCorruptJournal();
+        }
         long promised = directory.promisedOffset(name, id);
         long end = found == null ? 0 : found.log.logEndOffset();
         boolean alone = partition.isr().equals(List.of(context.self().brokerId()));
@@ -259,16 +295,41 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     @Override
+    public void follow(MetadataImage image) {
+        latest = image;
+        for (FailedLog log : List.copyOf(failed.values())) {
+            FoundPartition found = log.partition();
+            if (found.isInPlace() && DeletedReplicas.wasDeleted(image, found)) {
+                failed.remove(found.topicPartition());
+                deleted.add(image, directory.keeper().closed(found));
+            }
+        }
+        retry();
+    }
+
+    private void retry() {
+        if (deleted.retry(latest)) {
+            cleanup.searchAgain();
+        }
+    }
+
+    @Override
+    public List<TopicId> cleanUp(HostedPartitions hosted) {
+        retry();
+        return cleanup.step(latest, hosted);
+    }
+
+    @Override
     public List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion) {
         Map<TopicId, TopicSettings> settings = new HashMap<>();
         List<NewLog> missing = new ArrayList<>();
         List<Opened> opened = new ArrayList<>();
+        deleted.expect(latest, replicas.stream().filter(this::hasNoLog).toList());
         for (ImageDelta.Replica each : replicas) {
             TopicImage topic = each.topic();
             opened.add(
                     open(
-                            each.name(),
-                            topic,
+                            each,
                             settings.computeIfAbsent(topic.id(), _ -> settings(topic)),
                             missing));
         }
@@ -283,9 +344,14 @@ public final class DiskPartitionStore implements PartitionStore {
      * Adds a log that does not exist to {@code missing}; the result is valid after its creation.
      */
     private Opened open(
-            TopicPartition name, TopicImage topic, TopicSettings settings, List<NewLog> missing) {
+            ImageDelta.Replica replica, TopicSettings settings, List<NewLog> missing) {
+        TopicPartition name = replica.name();
+        TopicImage topic = replica.topic();
         try {
             tryAgain(name, topic, settings);
+            if (hasNoLog(replica)) {
+                bringBack(replica, settings);
+            }
         } catch (IOException failure) {
             return () -> {
                 throw failure;
@@ -310,6 +376,35 @@ public final class DiskPartitionStore implements PartitionStore {
                 throw failure;
             }
         };
+    }
+
+    private boolean hasNoLog(ImageDelta.Replica replica) {
+        return !recovered.containsKey(replica.name()) && !failed.containsKey(replica.name());
+    }
+
+    /** Opens the replica's kept directory, if it has one. */
+    private void bringBack(ImageDelta.Replica replica, TopicSettings settings) throws IOException {
+        returnsWithoutSpace.remove(replica.name());
+        FoundPartition found;
+        try {
+            found = deleted.bringBack(latest, replica).orElse(null);
+        } catch (NoSpaceException full) {
+            returnsWithoutSpace.add(replica.name());
+            throw full;
+        }
+        if (found != null) {
+            ProducerStates producers = tuning.producers.open(replica.name());
+            OpenedLog opened =
+                    directory.openAgain(
+                            new LogToOpen(
+                                    found,
+                                    logConfig(settings),
+                                    new ReplayedProducers(producers, context.clock())));
+            keep(opened, producers);
+            if (opened instanceof OpenedLog.Failed not) {
+                throw new IOException(not.reason());
+            }
+        }
     }
 
     /** Opens a log that could not be opened at the start; one of an earlier topic is put aside. */
@@ -351,20 +446,30 @@ public final class DiskPartitionStore implements PartitionStore {
             TopicSettings settings,
             PartitionLog log,
             ProducerStates producers) {
-        return new Partition(
-                name,
-                topicId,
-                log,
-                producers,
-                new PartitionSettings(settings),
-                directory.highWatermark(log),
-                context);
+        Partition partition =
+                new Partition(
+                        name,
+                        topicId,
+                        log,
+                        producers,
+                        new PartitionSettings(settings),
+                        directory.highWatermark(log),
+                        context);
+        KeptImage.Returned returned = latest.kept().returned().get(topicId);
+        if (returned != null) {
+            partition.undeleted(
+                    new Undeletion(
+                            returned.leaderEpoch(),
+                            !returned.formerName().equals(name.topic()),
+                            foundAtStart.remove(new TopicIdPartition(topicId, name.partition()))));
+        }
+        return partition;
     }
 
     @Override
     public boolean awaitsSpace(TopicPartition name) {
         FailedLog log = failed.get(name);
-        return log != null && log.lacksSpace();
+        return (log != null && log.lacksSpace()) || returnsWithoutSpace.contains(name);
     }
 
     @Override
@@ -374,6 +479,13 @@ public final class DiskPartitionStore implements PartitionStore {
 
     @Override
     public void delete(Partition partition, boolean reassigned) throws IOException {
+        TopicId id = partition.topicId();
+        if (!reassigned && (latest.kept().topic(id).isPresent() || latest.topic(id).isPresent())) {
+            // The producer state is saved with the log, so it is released afterwards.
+            deleted.keep(latest, partition);
+            partition.maintenance().releaseProducers();
+            return;
+        }
         partition.maintenance().releaseProducers();
         try {
             if (reassigned) {

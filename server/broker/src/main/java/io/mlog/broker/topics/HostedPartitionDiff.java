@@ -47,7 +47,9 @@ final class HostedPartitionDiff {
     private final LogBacklog backlog = new LogBacklog();
 
     /** The partitions of the backlog that are not hosted any more, but still have a log. */
-    private final Map<TopicPartition, Partition> toDelete = new LinkedHashMap<>();
+    private final Map<TopicPartition, Removed> toDelete = new LinkedHashMap<>();
+
+    private record Removed(Partition partition, boolean deleted) {}
 
     /** The partitions of the backlog that {@link #acted} assigns to this broker. */
     private final Set<TopicPartition> toOpen = new HashSet<>();
@@ -85,7 +87,7 @@ final class HostedPartitionDiff {
             Partition present = hosted.find(gone.name());
             if (present != null && present.topicId().equals(gone.topicId())) {
                 hosted.remove(present);
-                toDelete.put(gone.name(), present);
+                toDelete.put(gone.name(), new Removed(present, gone.deleted()));
                 work.add(gone.name());
             }
         }
@@ -98,6 +100,7 @@ final class HostedPartitionDiff {
         long before = acted.appliedIndex();
         defaults = present;
         acted = image;
+        store.follow(image);
         carryOut(backlog.begin(before, image.appliedIndex(), work));
     }
 
@@ -125,12 +128,15 @@ final class HostedPartitionDiff {
     private void carryOut(List<TopicPartition> step) {
         List<ImageDelta.Replica> wanted = new ArrayList<>();
         for (TopicPartition name : step) {
-            Partition old = toDelete.remove(name);
+            Removed old = toDelete.remove(name);
             if (old != null) {
                 delete(old);
             }
             if (toOpen.remove(name)) {
                 TopicImage topic = acted.topic(name.topic()).orElseThrow();
+                if (acted.kept().returned().containsKey(topic.id())) {
+                    deleteUnderFormerName(topic, name.partition());
+                }
                 wanted.add(new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
             }
         }
@@ -138,12 +144,33 @@ final class HostedPartitionDiff {
         for (int i = 0; i < wanted.size(); i++) {
             host(wanted.get(i), opened.get(i));
         }
+        cleanUp();
+    }
+
+    /** The log that an undeleted topic needs can still be in the backlog. */
+    private void deleteUnderFormerName(TopicImage topic, int index) {
+        for (Removed old : toDelete.values()) {
+            Partition partition = old.partition();
+            if (partition.topicId().equals(topic.id()) && partition.name().partition() == index) {
+                toDelete.remove(partition.name());
+                delete(old);
+                return;
+            }
+        }
+    }
+
+    private void cleanUp() {
+        if (backlog.isEmpty()) {
+            reports.confirm(store.cleanUp(hosted));
+        }
     }
 
     /** Tries again to open replicas that could not be opened. */
     void openAgain() {
         if (!hosted.unopened().isEmpty()) {
             act(acted);
+        } else {
+            cleanUp();
         }
     }
 
@@ -227,9 +254,11 @@ final class HostedPartitionDiff {
         report(acted, topic, name.partition());
     }
 
-    private void delete(Partition partition) {
+    private void delete(Removed removed) {
+        Partition partition = removed.partition();
         try {
-            store.delete(partition, acted.topic(partition.topicId()).isPresent());
+            store.delete(
+                    partition, !removed.deleted() && acted.topic(partition.topicId()).isPresent());
         } catch (IOException failure) {
             LOG.error(
                     "the records of deleted partition {} cannot be removed: {}",

@@ -41,10 +41,10 @@ final class LogBacklog {
         return changes.isEmpty();
     }
 
-    /** Whether work remains that the command at {@code index} may have caused. */
-    boolean hasWorkOf(long index) {
+    /** Whether work remains that the commands at these indexes, inclusive, may have caused. */
+    boolean hasWorkOf(long firstIndex, long lastIndex) {
         return changes.stream()
-                .anyMatch(each -> each.afterIndex < index && index <= each.lastIndex);
+                .anyMatch(each -> each.afterIndex < lastIndex && firstIndex <= each.lastIndex);
     }
 
     void clear() {

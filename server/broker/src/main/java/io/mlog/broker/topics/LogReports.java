@@ -1,6 +1,8 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.command.MetadataCommand.ChangeKept;
 import io.mlog.core.metadata.command.MetadataCommand.LogReport;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -11,6 +13,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.model.Plural;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
@@ -19,6 +22,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.log.PartitionLog;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,12 +37,15 @@ public final class LogReports {
     private static final long AGAIN_MS = 1000;
 
     private final IsrMember self;
+    private final MetadataLog log;
     private final Timer timer;
+    private final AtomicBoolean confirming = new AtomicBoolean();
     private final GatheredCommands<LogReport> reports;
 
     /** Tells of the replicas of {@code self}. */
     public LogReports(IsrMember self, MetadataLog log, Timer timer) {
         this.self = self;
+        this.log = log;
         this.timer = timer;
         this.reports =
                 new GatheredCommands<>(
@@ -76,6 +83,18 @@ public final class LogReports {
                                         topic.partitions().get(each.name().partition()),
                                         each));
             }
+        }
+    }
+
+    /**
+     * Reports that the files of discarded entries are deleted, unless such a report is in flight.
+     * The caller repeats this until the metadata has the report.
+     */
+    void confirm(List<TopicId> ids) {
+        if (!ids.isEmpty() && confirming.compareAndSet(false, true)) {
+            var _ =
+                    log.submit(new ChangeKept(new KeptStep.Confirm(self.brokerId(), ids)))
+                            .whenComplete((_, _) -> confirming.set(false));
         }
     }
 

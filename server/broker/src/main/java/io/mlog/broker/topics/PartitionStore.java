@@ -4,8 +4,10 @@ import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import java.io.IOException;
 import java.util.List;
@@ -42,6 +44,19 @@ public interface PartitionStore {
      */
     List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion);
 
+    /** Takes the image by which the following calls keep, delete and bring back logs. */
+    default void follow(MetadataImage image) {}
+
+    /**
+     * Removes kept data that is no longer needed. Called often, while no log waits to be opened or
+     * deleted.
+     *
+     * @return the discarded entries whose deletion this broker has to confirm
+     */
+    default List<TopicId> cleanUp(HostedPartitions hosted) {
+        return List.of();
+    }
+
     /** Whether the partition has a log here that cannot be opened until the disk has space. */
     default boolean awaitsSpace(TopicPartition name) {
         return false;
@@ -51,16 +66,17 @@ public interface PartitionStore {
     void update(Partition hosted, TopicSettings settings);
 
     /**
-     * Deletes the records of a partition that is not hosted any more.
+     * Deletes the records of a partition that is not hosted any more, or keeps them for an
+     * undeletion.
      *
-     * @param reassigned whether the topic still exists, so that saved records must be kept
+     * @param reassigned whether the topic was not deleted, so that saved records must be kept
      */
     void delete(Partition partition, boolean reassigned) throws IOException;
 
     /**
      * Opens, in parallel, the partitions of {@code image} that this disk has, deletes those that
-     * moved to other brokers, and sets aside those of unknown topics. Called once, before the first
-     * {@link #open}; {@code image} already contains this boot of the broker.
+     * moved to other brokers, keeps those of deleted topics, and sets aside those of unknown
+     * topics. Called once, before the first {@link #open}; {@code image} already contains this boot of the broker.
      *
      * @return replicas of this broker that have fewer records than were acknowledged before the
      *     restart, or cannot be opened: they must not count as in sync

@@ -43,7 +43,8 @@ public final class Reconciler implements AutoCloseable {
     private boolean opensAgain; // guarded by this
     private long actedIndex = NOTHING_ACTED; // owned by the serial executor
 
-    private record Waiting(long index, boolean withLogs, CompletableFuture<MetadataImage> done) {}
+    /** Waits for the image at {@code index}, and for the logs of the commands from {@code first}. */
+    private record Waiting(long first, long index, CompletableFuture<MetadataImage> done) {}
 
     /**
      * Waits for the first image.
@@ -106,12 +107,21 @@ public final class Reconciler implements AutoCloseable {
      * many.
      */
     public CompletableFuture<MetadataImage> actedOn(long index, boolean withLogs) {
+        return await(withLogs ? index : Long.MAX_VALUE, index);
+    }
+
+    /** Completes once the logs of all commands up to {@code index} are created, kept or deleted. */
+    public CompletableFuture<MetadataImage> actedOnAll(long index) {
+        return await(0, index);
+    }
+
+    private CompletableFuture<MetadataImage> await(long first, long index) {
         CompletableFuture<MetadataImage> done = new CompletableFuture<>();
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(stopping(index));
             }
-            waiting.add(new Waiting(index, withLogs, done));
+            waiting.add(new Waiting(first, index, done));
         }
         wake();
         return done;
@@ -209,7 +219,7 @@ public final class Reconciler implements AutoCloseable {
 
     private boolean isDue(Waiting request, MetadataImage image) {
         return request.index <= image.appliedIndex()
-                && !(request.withLogs && changes.backlog().hasWorkOf(request.index));
+                && !changes.backlog().hasWorkOf(request.first, request.index);
     }
 
     private void complete(MetadataImage image) {

@@ -5,6 +5,9 @@ import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.Reconciler;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.ConfigEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -160,6 +163,15 @@ abstract class OneOfThreeBrokers {
 
     void unfence(int id, long boot, List<TopicIdPartition> suspects) {
         submit(new MetadataCommand.UnfenceBroker(id, boot, suspects));
+    }
+
+    /** Makes deletions final. */
+    void keepNothing() {
+        submit(
+                new MetadataCommand.SetConfigs(
+                        ConfigOwner.ALL_BROKERS,
+                        false,
+                        List.of(new ConfigEdit.Put(KeptImage.WINDOW, "0"))));
     }
 
     void create(String name, TopicId id, List<List<Integer>> assignments) {

@@ -96,12 +96,14 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
 
     @Test
     void deletingATopicDeletesItsSavedRecords() throws IOException {
+        keepNothing();
         saveARecord();
         submit(new MetadataCommand.DeleteTopic("orders", ORDERS_ID));
         act();
 
         assertThat(disk.list(Path.of("/data")))
                 .noneMatch(file -> file.toString().contains("orders"));
+        assertThat(directory.kept().list()).isEmpty();
     }
 
     private Path saveARecord() {
@@ -273,6 +275,7 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
 
     @Test
     void whatMovedAwayWhileTheBrokerWasDownIsDeletedAndTheUnknownPutAside() throws IOException {
+        keepNothing();
         create("orders", ORDERS_ID, List.of(List.of(1, 2)));
         create("logs", new TopicId(9, 9), List.of(List.of(1)));
         submit(

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataCommand.CreatePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
@@ -221,6 +222,12 @@ final class TopicDecider {
                 explicit && image.level() >= MetadataLevel.BALANCING
                         ? AssignmentOrigin.OPERATOR
                         : AssignmentOrigin.CLUSTER;
+        // In an undeleted topic, lower epochs mean records from before the deletion.
+        int leaderEpoch =
+                image.topic(topic)
+                        .map(present -> image.kept().returned().get(present.id()))
+                        .map(KeptImage.Returned::leaderEpoch)
+                        .orElse(0);
         for (int i = 0; i < replicas.size(); i++) {
             List<Integer> isr =
                     replicas.get(i).stream().filter(id -> Assignments.active(image, id)).toList();
@@ -232,7 +239,7 @@ final class TopicDecider {
                                             replicas.get(i),
                                             isr,
                                             isr.getFirst(),
-                                            0,
+                                            leaderEpoch,
                                             0)
                                     .withOrigin(origin, 0)));
         }

@@ -494,6 +494,21 @@ public final class ProducerStates {
         }
     }
 
+    /** Whether the producer has batches, all below {@code offset}, and no open transaction. */
+    public boolean isIdleFrom(long producerId, long offset) {
+        ProducerEntry entry = producers.find(producerId);
+        return entry != null
+                && !entry.isInTransaction()
+                && entry.batches > 0
+                && entry.lastBelow(Long.MAX_VALUE) < offset;
+    }
+
+    /** Forgets a producer that has no open transaction. */
+    public void forget(long producerId) {
+        producers.remove(producerId);
+        report();
+    }
+
     /** Forgets every producer. */
     public void clear() {
         unstable = null;

@@ -129,6 +129,14 @@ final class ProducerTable {
         evicted(packed);
     }
 
+    void remove(long producerId) {
+        int position = packed == null ? PackedTable.NONE : packed.find(key(producerId));
+        if (packed != null && position != PackedTable.NONE) {
+            packed.remove(position);
+            evicted(packed);
+        }
+    }
+
     private void evicted(PackedTable table) {
         recent = null;
         if (table.size() == 0) {

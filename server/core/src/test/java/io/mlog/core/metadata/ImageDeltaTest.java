@@ -72,15 +72,15 @@ class ImageDeltaTest {
         TopicId first = cluster.topic("t").id();
         before = cluster.image();
         cluster.done(new DeleteTopic("t", first));
-        assertThat(delta(1).gone()).containsExactly(new Gone(T0, first));
+        assertThat(delta(1).gone()).containsExactly(new Gone(T0, first, true));
         assertThat(delta(1).changed()).isEmpty();
 
         cluster.withTopic(1, 3);
-        assertThat(delta(1).gone()).containsExactly(new Gone(T0, first));
+        assertThat(delta(1).gone()).containsExactly(new Gone(T0, first, true));
         assertThat(delta(1).changed())
                 .extracting(Replica::topic)
                 .containsExactly(cluster.topic("t"));
-        assertThat(delta(2).gone()).containsExactly(new Gone(T0, first));
+        assertThat(delta(2).gone()).containsExactly(new Gone(T0, first, true));
         assertThat(delta(2).changed()).isEmpty();
         assertThat(delta(3).gone()).isEmpty();
     }
@@ -91,7 +91,7 @@ class ImageDeltaTest {
         before = cluster.image();
         cluster.done(new ReassignPartitions(List.of(new Reassignment(T0, List.of(1, 2)))));
 
-        assertThat(delta(3).gone()).containsExactly(new Gone(T0, cluster.topic("t").id()));
+        assertThat(delta(3).gone()).containsExactly(new Gone(T0, cluster.topic("t").id(), false));
         assertThat(delta(3).changed()).isEmpty();
         assertThat(delta(1).gone()).isEmpty();
         assertThat(delta(1).changed()).extracting(Replica::name).containsExactly(T0);

@@ -70,11 +70,12 @@ public final class Balancing implements Feature, BalanceService {
 
     @Override
     public DiskReport diskReport(boolean withReplicas) {
-        DiskSpace.Capacity disk = broker.directory().diskSpace().capacity();
+        DiskSpace space = broker.directory().diskSpace();
+        DiskSpace.Capacity disk = space.capacity();
         Map<TopicIdPartition, Long> sizes = withReplicas ? replicaBytes() : Map.of();
         return new DiskReport(
                 disk.usedBytes() + disk.usableBytes(),
-                disk.usedBytes(),
+                Math.max(0, disk.usedBytes() - space.reclaimableBytes()),
                 replicaRoom.applyAsInt(broker.memory()),
                 sizes,
                 sizes.isEmpty() ? Map.of() : uploadedBytes());

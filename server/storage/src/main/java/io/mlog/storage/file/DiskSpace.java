@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The free space of the disk, and which logs may use it ({@link DiskShare}). Topics of clients may
@@ -34,7 +35,8 @@ public final class DiskSpace {
     private final DiskShare ownTopics;
     private final AtomicLong left = new AtomicLong();
     private volatile Capacity capacity = new Capacity(0, 0, 0);
-    private volatile LongPredicate reclaimer = _ -> false;
+    private volatile @Nullable LongPredicate reclaimer;
+    private volatile long reclaimableBytes;
 
     /**
      * Size of the disk, how much can still be written and how much is in use, as of the last
@@ -75,23 +77,48 @@ public final class DiskSpace {
         reclaimer = next;
     }
 
+    /** Whether kept data is deleted when space is short. */
+    public boolean reclaims() {
+        return reclaimer != null;
+    }
+
+    /** An estimate of the used bytes that are freed when records need them. */
+    public long reclaimableBytes() {
+        return reclaimableBytes;
+    }
+
+    public void reclaimableBytes(long bytes) {
+        reclaimableBytes = bytes;
+    }
+
     /** Measures the disk again; to be called every second or so. */
     public void measure() throws IOException {
-        // Space is freed early here, so that an append rarely has to wait for that.
-        measure(Math.min(MAX_HEADROOM_BYTES, capacity.totalBytes() / HEADROOM_SHARE));
+        measure(0);
     }
 
     /** Whether something was deleted for a write that has found the disk full. */
-    boolean reclaim(long bytes) {
-        return reclaimer.test(marginBytes + bytes);
+    public boolean reclaim(long bytes) {
+        return free(marginBytes + bytes);
+    }
+
+    /** One thread at a time, so that the same shortage is not relieved twice. */
+    private synchronized long makeRoom(long neededBytes) throws IOException {
+        long usable = usableBytes();
+        return usable <= neededBytes && free(neededBytes - usable + 1) ? usableBytes() : usable;
+    }
+
+    private boolean free(long bytes) {
+        LongPredicate present = reclaimer;
+        return present != null && present.test(bytes);
     }
 
     /** Measures the disk, after an attempt to make room for {@code wantedBytes} of records. */
     void measure(long wantedBytes) throws IOException {
         long usable = usableBytes();
-        long missing = marginBytes + wantedBytes - usable;
-        if (missing >= 0 && reclaimer.test(missing + 1)) {
-            usable = usableBytes();
+        // With headroom, space is freed in the background before an append has to wait for that.
+        long headroom = Math.min(MAX_HEADROOM_BYTES, capacity.totalBytes() / HEADROOM_SHARE);
+        if (reclaims() && usable <= marginBytes + headroom + wantedBytes) {
+            usable = makeRoom(marginBytes + headroom + wantedBytes);
         }
         capacity = new Capacity(store.totalBytes(root), usable, store.usedBytes(root));
         left.set(usable);

@@ -7,7 +7,7 @@ import java.util.Map;
  * What one broker reported about its disk.
  *
  * @param totalBytes the used and the usable bytes, so that the percentage is the one that df shows
- * @param usedBytes including files of other programs
+ * @param usedBytes including files of other programs, but not kept data that can be dropped
  * @param replicaRoom how many more replicas fit into the broker's memory budget
  * @param replicaBytes the sizes of its replicas; a replica that is not listed counts as empty
  * @param uploadedBytes the part of those sizes that is in the remote store, and that a new replica

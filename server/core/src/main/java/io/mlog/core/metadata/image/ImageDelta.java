@@ -16,7 +16,8 @@ import java.util.Set;
  * replicas, and all changed brokers. Images share their unchanged parts, which are skipped by
  * identity, so the cost follows the size of the change. In the order of names and ids.
  *
- * @param gone replicas that this broker no longer has
+ * @param gone replicas that this broker no longer has. If their topic was deleted and undeleted
+ *     between the images, they can also be in {@code changed}.
  * @param changed replicas that it has and that are new or changed, or whose topic has other configs
  * @param brokers ids that were registered, changed or forgotten
  */
@@ -27,8 +28,12 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
         brokers = List.copyOf(brokers);
     }
 
-    /** A replica that this broker had. */
-    public record Gone(TopicPartition name, TopicId topicId) {}
+    /**
+     * A replica that this broker had.
+     *
+     * @param deleted whether its topic was deleted; otherwise it was reassigned
+     */
+    public record Gone(TopicPartition name, TopicId topicId, boolean deleted) {}
 
     /** A replica as it is now. */
     public record Replica(TopicImage topic, PartitionImage partition) {
@@ -49,7 +54,18 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
      */
     public static ImageDelta between(MetadataImage older, MetadataImage newer, int brokerId) {
         Replicas replicas = new Replicas(brokerId);
-        TopicChange.between(older, newer).forEach(replicas::compare);
+        for (TopicChange change : TopicChange.between(older, newer)) {
+            TopicImage now = change.after();
+            KeptImage.Returned returned = now == null ? null : newer.kept().returned().get(now.id());
+            if (now != null
+                    && returned != null
+                    && !returned.equals(older.kept().returned().get(now.id()))) {
+                replicas.compare(new TopicChange(change.name(), change.before(), null));
+                replicas.compare(new TopicChange(change.name(), null, now));
+            } else {
+                replicas.compare(change);
+            }
+        }
         replicas.gone.sort(Comparator.comparing(Gone::name));
         replicas.changed.sort(Comparator.comparing(Replica::name));
         return new ImageDelta(
@@ -84,7 +100,7 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
             } else if (now != null) {
                 now.partitions().forEach(partition -> addChanged(now, partition));
             } else if (before != null) {
-                before.partitions().forEach(partition -> addGone(before, partition));
+                before.partitions().forEach(partition -> addGone(before, partition, true));
             }
         }
 
@@ -98,7 +114,7 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
                     addChanged(now, partition);
                 }
                 if (old != null && !partition.replicas().contains(brokerId)) {
-                    addGone(before, old);
+                    addGone(before, old, false);
                 }
             }
         }
@@ -109,12 +125,13 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
             }
         }
 
-        private void addGone(TopicImage topic, PartitionImage partition) {
+        private void addGone(TopicImage topic, PartitionImage partition, boolean deleted) {
             if (partition.replicas().contains(brokerId)) {
                 gone.add(
                         new Gone(
                                 new TopicPartition(topic.name(), partition.partition()),
-                                topic.id()));
+                                topic.id(),
+                                deleted));
             }
         }
     }

@@ -1,0 +1,97 @@
+package io.mlog.broker.disk;
+
+import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.KeptDirectories;
+import io.mlog.storage.KeptLog;
+import io.mlog.storage.KeptState;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Describes this broker's kept logs of deleted topics, for an undeletion. The broker must have
+ * acted on the image that it passes. Any thread; blocks.
+ */
+public final class DeletedLogs {
+    private final DataDirectory directory;
+    private final KeptDirectories kept;
+    private final int self;
+
+    public DeletedLogs(DataDirectory directory, int self) {
+        this.directory = directory;
+        this.kept = directory.kept();
+        this.self = self;
+    }
+
+    /**
+     * The logs with these IDs, or all logs if the set is empty.
+     *
+     * @throws IOException also if a log exists but is not kept yet, so that nobody counts it as lost
+     */
+    public List<KeptReplica> list(MetadataImage image, Set<TopicId> ids) throws IOException {
+        List<KeptReplica> found = new ArrayList<>();
+        for (TopicId id : ids.isEmpty() ? image.kept().topics().keySet() : ids) {
+            KeptTopic topic = image.kept().topics().get(id);
+            if (topic == null || !(topic.cause() instanceof KeptTopic.Deletion)) {
+                continue;
+            }
+            if (directory.keeper().isUnfinished(id)) {
+                throw new IOException(
+                        "the logs of deleted topic '%s' could not be moved away yet; see the broker's log"
+                                .formatted(topic.name()));
+            }
+            for (PartitionImage last : topic.partitions()) {
+                add(topic, last, found);
+            }
+        }
+        return found;
+    }
+
+    private void add(KeptTopic topic, PartitionImage last, List<KeptReplica> found)
+            throws IOException {
+        TopicIdPartition id = new TopicIdPartition(topic.id(), last.partition());
+        try {
+            if (kept.has(id)) {
+                KeptLog log = kept.describe(id);
+                found.add(
+                        new KeptReplica(
+                                self,
+                                topic.id(),
+                                topic.name(),
+                                last.partition(),
+                                KeptReplica.Kind.DELETED,
+                                log.startOffset(),
+                                log.endOffset(),
+                                log.committedOffset(),
+                                // The directory can be left from an earlier deletion.
+                                log.state().exactEpoch() == last.leaderEpoch(),
+                                log.lastEpoch(),
+                                kept.sizeBytes(id)));
+            }
+        } catch (NoSuchFileException _) {
+            // The log was dropped meanwhile.
+        }
+    }
+
+    /** Makes the logs that were outside the last ISR end at their high watermark when they lead. */
+    public void prepare(MetadataImage image, TopicId id) throws IOException {
+        KeptTopic topic = image.kept().topics().get(id);
+        if (topic == null || !(topic.cause() instanceof KeptTopic.Deletion)) {
+            return;
+        }
+        for (PartitionImage last : topic.partitions()) {
+            TopicIdPartition partition = new TopicIdPartition(id, last.partition());
+            if (!last.lastSet().contains(self) && kept.has(partition)) {
+                kept.update(partition, KeptState::leftIsr);
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.mlog.broker.disk;
+
+import io.mlog.broker.topics.Reconciler;
+import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.FeatureContext;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.services.Feature;
+import io.mlog.services.KeptFiles;
+import io.mlog.services.Workers.OnFailure;
+import io.mlog.storage.file.FileFailure;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Serves this broker's kept logs to undeletions, on a thread that exists only while it has work. */
+public final class KeptLogs implements Feature, KeptFiles {
+    private static final int MAX_WAITING = 1000;
+    private static final long MEASURE_MS = 30_000;
+
+    private final MetadataLog log;
+    private final Reconciler reconciler;
+    private final ExecutorService thread;
+    private final DeletedLogs deleted;
+
+    private interface Work<T> {
+        T run(MetadataImage image) throws IOException;
+    }
+
+    public KeptLogs(FeatureContext broker, Reconciler reconciler) {
+        this.log = broker.log();
+        this.reconciler = reconciler;
+        this.thread = broker.workers().bounded("mlog-kept", 1, MAX_WAITING, OnFailure.LOG);
+        this.deleted = new DeletedLogs(broker.directory(), broker.self().brokerId());
+        KeptSpace space = KeptSpace.of(broker.directory(), log::image);
+        broker.timer().every(broker.workers().roundMs(MEASURE_MS), () -> measure(space));
+    }
+
+    private void measure(KeptSpace space) {
+        try {
+            if (space.isWorthMeasuring()) {
+                thread.execute(space::measure);
+            }
+        } catch (RejectedExecutionException _) {
+            // The next round measures.
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
+        return whenCurrent(image -> deleted.list(image, ids));
+    }
+
+    @Override
+    public CompletableFuture<Void> prepare(TopicId id) {
+        return whenCurrent(image -> {
+                    deleted.prepare(image, id);
+                    return id;
+                })
+                .thenAccept(_ -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> discard(TopicId id) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** A broker that has not acted on a deletion yet would report that it has no log. */
+    private <T> CompletableFuture<T> whenCurrent(Work<T> work) {
+        return log.barrier()
+                .thenCompose(reconciler::actedOnAll)
+                .thenApplyAsync(
+                        image -> {
+                            try {
+                                return work.run(image);
+                            } catch (IOException failure) {
+                                throw new MlogException(
+                                        ErrorCode.STORAGE_ERROR,
+                                        "kept data cannot be used: " + FileFailure.reason(failure));
+                            }
+                        },
+                        thread);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
