@@ -54,6 +54,8 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 DiscardDeletedTopics.Request,
                 ListDeletedTopics.Request,
                 UndeleteTopic.Request,
+                ChangeKeptFiles.Request,
+                SurveyKeptFiles.Request,
                 DescribeBalance.Request,
                 DescribeClock.Request,
                 DescribeCluster.Request,

@@ -49,6 +49,8 @@ public sealed interface RpcResponse extends Message
                 DiscardDeletedTopics.Response,
                 ListDeletedTopics.Response,
                 UndeleteTopic.Response,
+                ChangeKeptFiles.Response,
+                SurveyKeptFiles.Response,
                 DescribeBalance.Response,
                 DescribeClock.Response,
                 DescribeCluster.Response,

@@ -57,6 +57,7 @@ import io.mlog.features.schemas.LazyRegistry;
 import io.mlog.features.shares.ShareGroups;
 import io.mlog.features.tiering.BrokerTiering;
 import io.mlog.features.transactions.BrokerTransactions;
+import io.mlog.features.undelete.Undeletions;
 import io.mlog.inspection.NodeFindings;
 import io.mlog.links.feature.Links;
 import io.mlog.metrics.Metrics;
@@ -79,6 +80,7 @@ import io.mlog.partitions.flush.JournalFlusher;
 import io.mlog.rpc.RepairService;
 import io.mlog.services.Feature;
 import io.mlog.services.Feature.Phase;
+import io.mlog.services.KeptFiles;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegisteredBudgets;
 import io.mlog.services.ScheduledTimer;
@@ -293,6 +295,7 @@ final class BrokerStart {
                 services,
                 features.add(new Links(broker, services)),
                 features.service(RepairService.class),
+                features.service(Undeletions.class),
                 features.routes(),
                 scans,
                 given.memory(),
@@ -342,6 +345,7 @@ final class BrokerStart {
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         features.add(new LazyRegistry(broker, groups.service()));
         features.add(new KeptUpkeep(broker));
+        features.add(new Undeletions(broker, features.service(KeptFiles.class)));
         features.add(new MisspelledPrincipals(given.security()));
         features.add(new History(broker, given.requests(), groups));
     }

@@ -14,6 +14,7 @@ import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.LinkService;
 import io.mlog.rpc.RepairService;
 import io.mlog.rpc.RpcLimits;
+import io.mlog.rpc.UndeleteService;
 import io.mlog.services.HttpRoutes;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
@@ -36,6 +37,7 @@ record RunningBroker(
         Services services,
         LinkService links,
         RepairService repairs,
+        UndeleteService undeletions,
         List<HttpRoutes> routes,
         Executor workers,
         MemoryBudget memory,
@@ -49,6 +51,7 @@ record RunningBroker(
                 services,
                 links,
                 repairs,
+                undeletions,
                 diagnostics,
                 new RpcLimits(
                         Math.min(defaults.maxFetchBytes(), network.fetchMaxBytes()),

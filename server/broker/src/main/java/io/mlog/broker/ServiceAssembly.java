@@ -22,6 +22,7 @@ import io.mlog.model.Principals;
 import io.mlog.services.BalanceService;
 import io.mlog.services.Caller;
 import io.mlog.services.HistoryService;
+import io.mlog.services.KeptFiles;
 import io.mlog.services.RestoreService;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
@@ -107,6 +108,7 @@ final class ServiceAssembly {
                 features.service(HistoryService.class),
                 features.service(RestoreService.class),
                 features.service(ShareService.Source.class),
-                broker.workers());
+                broker.workers(),
+                features.service(KeptFiles.class));
     }
 }

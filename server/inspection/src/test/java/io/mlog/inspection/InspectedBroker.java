@@ -82,7 +82,8 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
                         unused.history(),
                         unused.restore(),
                         unused.shares(),
-                        unused.workers());
+                        unused.workers(),
+                        unused.keptFiles());
         inspections =
                 new Inspections(
                         services, InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)), memory);

@@ -20,6 +20,7 @@ import io.mlog.records.RecordsSlice;
 import io.mlog.services.BalanceService;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.HistoryService;
+import io.mlog.services.KeptFiles;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RestoreService;
 import io.mlog.services.SchemaService;
@@ -96,7 +97,8 @@ final class KafkaExchange {
                 Unused.service(HistoryService.class),
                 Unused.service(RestoreService.class),
                 shares::start,
-                Unused.workers());
+                Unused.workers(),
+                Unused.service(KeptFiles.class));
     }
 
     private static ByteBuffer emptyResponse(GroupRequest request) {

@@ -43,6 +43,7 @@ public final class JsonRpc implements JsonService, MetricSource {
             Services services,
             LinkService links,
             RepairService repairs,
+            UndeleteService undeletions,
             DiagnosticsService diagnostics,
             RpcLimits limits,
             InstantSource clock,
@@ -63,6 +64,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new BackupHandler(services).addTo(handlers);
         new SchemaHandler(services.schemas()).addTo(handlers);
         new TopicHandler(services).addTo(handlers);
+        new UndeleteHandler(undeletions).addTo(handlers);
         new ClusterHandler(services, clock).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);
         new GroupHandler(services).addTo(handlers);

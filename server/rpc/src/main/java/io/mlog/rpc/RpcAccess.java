@@ -33,6 +33,7 @@ import io.mlog.protocol.AwaitMetadata;
 import io.mlog.protocol.BackUpCluster;
 import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.CancelLeave;
+import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CountServed;
@@ -106,6 +107,7 @@ import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.protocol.ShareFetch;
 import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.protocol.StartBalance;
+import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SyncUploads;
 import io.mlog.protocol.UndeleteTopic;
@@ -237,7 +239,8 @@ final class RpcAccess {
             case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
             // The log names every topic, group and user, and contains the audit lines.
             case DescribeDiagnostics.Request _ -> caller.requireCluster(ALTER);
-            case ReadReplica.Request _ -> caller.requireCluster(CLUSTER_ACTION);
+            case ReadReplica.Request _, SurveyKeptFiles.Request _, ChangeKeptFiles.Request _ ->
+                    caller.requireCluster(CLUSTER_ACTION);
             case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
             case DescribeQuorum.Request _,

@@ -17,6 +17,7 @@ class EveryRequestTest {
                         Unused.services(),
                         Unused.service(LinkService.class),
                         Unused.service(RepairService.class),
+                        Unused.service(UndeleteService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),

@@ -14,6 +14,7 @@ import io.mlog.protocol.RpcResponse;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
+import io.mlog.services.KeptFiles;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
 import io.mlog.services.ShareFetchCommand;
@@ -63,13 +64,15 @@ final class ShareRpc extends FakeExchange implements ShareService {
                         unused.history(),
                         unused.restore(),
                         () -> this,
-                        Unused.workers());
+                        Unused.workers(),
+                        Unused.service(KeptFiles.class));
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(1, request, payload);
         new JsonRpc(
                         services,
                         Unused.service(LinkService.class),
                         Unused.service(RepairService.class),
+                        Unused.service(UndeleteService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),

@@ -21,6 +21,7 @@ import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.HistoryService;
+import io.mlog.services.KeptFiles;
 import io.mlog.services.LeaveProgress;
 import io.mlog.services.NewTopic;
 import io.mlog.services.ReplicaService;
@@ -117,7 +118,8 @@ final class TwoBrokers {
                 Unused.service(HistoryService.class),
                 Unused.service(RestoreService.class),
                 () -> Unused.service(ShareService.class),
-                Unused.workers());
+                Unused.workers(),
+                Unused.service(KeptFiles.class));
     }
 
     void createSlowTopics() {

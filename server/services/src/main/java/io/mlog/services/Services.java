@@ -23,4 +23,5 @@ public record Services(
         HistoryService history,
         RestoreService restore,
         Supplier<ShareService> shares,
-        Workers workers) {}
+        Workers workers,
+        KeptFiles keptFiles) {}

@@ -15,13 +15,18 @@ import java.util.function.Supplier;
  */
 public record TopicChanges(TopicService topics, Caller caller) {
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
+        return create("create", topic, validateOnly, () -> topics.create(topic, validateOnly));
+    }
+
+    /** Applies the checks of a creation to another change that results in this topic. */
+    public CompletableFuture<TopicImage> create(
+            String action,
+            NewTopic topic,
+            boolean validateOnly,
+            Supplier<CompletableFuture<TopicImage>> change) {
         caller.requireClusterOrTopic(Operation.CREATE, topic.name());
         RegistryAccess.requireUsable(caller, topic);
-        return audited(
-                "create",
-                topic.name(),
-                validateOnly,
-                creating(topic, () -> topics.create(topic, validateOnly)));
+        return audited(action, topic.name(), validateOnly, creating(topic, change));
     }
 
     /**

@@ -46,6 +46,7 @@ import io.mlog.services.BalanceService;
 import io.mlog.services.ConfigService;
 import io.mlog.services.GroupService;
 import io.mlog.services.HistoryService;
+import io.mlog.services.KeptFiles;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RemoteOffsets;
@@ -234,7 +235,8 @@ final class TestBroker implements AutoCloseable {
                         Unused.service(HistoryService.class),
                         Unused.service(RestoreService.class),
                         () -> Unused.service(ShareService.class),
-                        Unused.workers());
+                        Unused.workers(),
+                        Unused.service(KeptFiles.class));
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),

@@ -70,6 +70,9 @@ final class RequestAccessTest {
         try (var producer = broker.producer("admin", Map.of("transactional.id", "till"));
                 Wire wire = broker.plain()) {
             producer.initTransactions();
+            // ListDeletedTopics needs an entry to show.
+            broker.topic("orders");
+            broker.admin().deleteTopics(List.of("orders")).all().get();
             offered = (ApiVersionsResponseData) wire.ask(new ApiVersionsRequestData(), 0).data();
         }
     }

@@ -52,6 +52,7 @@ final class PublicApi {
                     | model\\.(InternalTopic|ReplayGroups)
                     | protocol\\.(text\\..*|JsonErrors|JsonTree|RecordField)
                     | protocol\\.(AcceptCorruption|DescribeClock|ReadReplica)
+                    | protocol\\.(ChangeKeptFiles|SurveyKeptFiles)
                     | protocol\\.(ReportSlowDisk|ScrubReplicas)
                     | protocol\\.tls\\.(Pem|WrongPasswordException))(\\$.*)?
                     """,

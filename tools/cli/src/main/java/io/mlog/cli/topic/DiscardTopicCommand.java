@@ -71,7 +71,7 @@ final class DiscardTopicCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             ListDeletedTopics.Response listed = admin.deletedTopics().list(topic);
             List<Entry> selected =
-                    listed.entries().stream().filter(each -> selects(each.topicId())).toList();
+                    listed.entries().stream().filter(this::selects).toList();
             boolean withSetAside = setAside || entry.id().isPresent();
             List<Entry> entries =
                     selected.stream().filter(each -> withSetAside || !each.isSetAside()).toList();
@@ -100,6 +100,11 @@ final class DiscardTopicCommand implements Callable<Integer> {
             }
             return exit;
         }
+    }
+
+    /** The discard of a deleted topic includes the records that its retention had removed. */
+    private boolean selects(Entry each) {
+        return selects(each.topicId()) || each.sourceId().filter(this::selects).isPresent();
     }
 
     private boolean selects(TopicId id) {

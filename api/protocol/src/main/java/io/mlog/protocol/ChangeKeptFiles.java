@@ -1,0 +1,47 @@
+package io.mlog.protocol;
+
+import io.mlog.model.TopicId;
+import java.util.List;
+
+/**
+ * Prepares this broker's kept logs for an undeletion, or deletes data that it has set aside.
+ * Brokers send it to each other.
+ *
+ * <p>Internal: not part of the Java API.
+ */
+public final class ChangeKeptFiles {
+    private ChangeKeptFiles() {}
+
+    /**
+     * The request. Repeating it changes nothing.
+     *
+     * @param index the broker first acts on the metadata up to this index
+     * @param discard an entry is ignored unless the broker has set it aside under that name
+     */
+    public record Request(
+            long index,
+            @OmitDefault List<TopicId> prepare,
+            @OmitDefault List<DiscardDeletedTopics.Entry> discard)
+            implements RpcRequest<Response> {
+        public Request {
+            prepare = List.copyOf(prepare);
+            discard = List.copyOf(discard);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The change is durable.
+     *
+     * @param discarded the IDs of the data that the broker had and has deleted
+     */
+    public record Response(@OmitDefault List<TopicId> discarded) implements RpcResponse {
+        public Response {
+            discarded = List.copyOf(discarded);
+        }
+    }
+}

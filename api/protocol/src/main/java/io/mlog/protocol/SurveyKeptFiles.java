@@ -1,0 +1,68 @@
+package io.mlog.protocol;
+
+import io.mlog.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Returns the logs that this broker keeps but does not serve. Brokers send it to each other.
+ *
+ * <p>Internal: not part of the Java API.
+ */
+public final class SurveyKeptFiles {
+    private SurveyKeptFiles() {}
+
+    /**
+     * The request.
+     *
+     * @param index the broker first acts on the metadata up to this index
+     * @param topicId if present, only the data with this ID, whose {@code logs} are also returned
+     * @param topic if present, only the data with this former name
+     * @param after if present, only the totals of later IDs
+     */
+    public record Request(
+            long index, Optional<TopicId> topicId, Optional<String> topic, Optional<TopicId> after)
+            implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The response.
+     *
+     * @param totals for the first 500 IDs
+     */
+    public record Response(@OmitDefault List<Total> totals, @OmitDefault List<Log> logs)
+            implements RpcResponse {
+        public Response {
+            totals = List.copyOf(totals);
+            logs = List.copyOf(logs);
+        }
+    }
+
+    /**
+     * The logs with one ID.
+     *
+     * @param setAside the cause, if this broker's metadata does not know the ID
+     * @param partitions the highest partition index plus one
+     */
+    public record Total(
+            TopicId topicId, String topic, Optional<String> setAside, int partitions, long bytes) {}
+
+    /**
+     * A range of one partition.
+     *
+     * @param exact whether no record from {@code committedOffset} on was committed
+     */
+    public record Log(
+            int partition,
+            String kind,
+            long startOffset,
+            long endOffset,
+            long committedOffset,
+            boolean exact,
+            @Between(min = -1) int lastEpoch,
+            long bytes) {}
+}

@@ -1,0 +1,131 @@
+package io.mlog.features.undelete;
+
+import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.TopicId;
+import io.mlog.protocol.ChangeKeptFiles;
+import io.mlog.protocol.DiscardDeletedTopics;
+import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.protocol.SurveyKeptFiles;
+import io.mlog.protocol.SurveyKeptFiles.Total;
+import io.mlog.services.KeptFiles;
+import io.mlog.services.TopicService;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/** This broker's responses about its own kept files. Any thread; does not block. */
+record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
+    private static final long METADATA_WAIT_MS = 4000;
+
+    CompletableFuture<SurveyKeptFiles.Response> survey(SurveyKeptFiles.Request request) {
+        Set<TopicId> ids = request.topicId().map(Set::of).orElse(Set.of());
+        return topics.actedOn(request.index(), METADATA_WAIT_MS)
+                .thenCompose(_ -> files.list(ids))
+                .thenApplyAsync(found -> response(request, found), worker);
+    }
+
+    CompletableFuture<ChangeKeptFiles.Response> change(ChangeKeptFiles.Request request) {
+        CompletableFuture<?> prepared = topics.actedOn(request.index(), METADATA_WAIT_MS);
+        for (TopicId id : request.prepare()) {
+            prepared = prepared.thenCompose(_ -> files.prepare(id));
+        }
+        return prepared.thenCompose(_ -> setAsideAmong(request.discard()))
+                .thenCompose(this::discard)
+                .thenApply(ChangeKeptFiles.Response::new);
+    }
+
+    /** Whether the metadata knows nothing about the ID, so that its files were set aside. */
+    static boolean isSetAside(MetadataImage image, TopicId id) {
+        return image.topic(id).isEmpty()
+                && !image.kept().topics().containsKey(id)
+                && !image.kept().discarded().containsKey(id);
+    }
+
+    /** The client's permission was checked for the name, so the files must have that name. */
+    private CompletableFuture<List<TopicId>> setAsideAmong(
+            List<DiscardDeletedTopics.Entry> entries) {
+        if (entries.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Set<DiscardDeletedTopics.Entry> wanted = Set.copyOf(entries);
+        return files.list(
+                        entries.stream()
+                                .map(DiscardDeletedTopics.Entry::topicId)
+                                .collect(Collectors.toSet()))
+                .thenApply(found ->
+                        found.stream()
+                                .filter(log ->
+                                        wanted.contains(
+                                                new DiscardDeletedTopics.Entry(
+                                                        log.topic(), log.id(), true)))
+                                .map(KeptReplica::id)
+                                .filter(id -> isSetAside(topics.metadata(), id))
+                                .distinct()
+                                .toList());
+    }
+
+    private CompletableFuture<List<TopicId>> discard(List<TopicId> ids) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(true);
+        for (TopicId id : ids) {
+            done = done.thenCompose(_ -> files.discard(id));
+        }
+        return done.thenApply(_ -> ids);
+    }
+
+    private SurveyKeptFiles.Response response(
+            SurveyKeptFiles.Request request, List<KeptReplica> found) {
+        MetadataImage image = topics.metadata();
+        List<KeptReplica> named =
+                found.stream()
+                        .filter(log ->
+                                request.topic().map(nameOf(image, log)::equals).orElse(true))
+                        .toList();
+        TreeMap<TopicId, Total> totals = new TreeMap<>(Listing.ORDER);
+        for (KeptReplica log : named) {
+            if (Listing.isAfter(log.id(), request.after())) {
+                totals.merge(log.id(), total(image, log), Listing::sum);
+            }
+        }
+        return new SurveyKeptFiles.Response(
+                totals.values().stream().limit(ListDeletedTopics.MAX_ENTRIES).toList(),
+                request.topicId().isEmpty()
+                        ? List.of()
+                        : named.stream().map(LocalFiles::log).toList());
+    }
+
+    /** A broker that was offline during an earlier undeletion can have an outdated name. */
+    private static String nameOf(MetadataImage image, KeptReplica log) {
+        return image.kept().topic(log.id()).map(KeptTopic::name).orElse(log.topic());
+    }
+
+    private static Total total(MetadataImage image, KeptReplica log) {
+        String cause =
+                log.kind() == KeptReplica.Kind.CUT
+                        ? ListDeletedTopics.TRUNCATION
+                        : ListDeletedTopics.UNKNOWN_DIRECTORY;
+        return new Total(
+                log.id(),
+                nameOf(image, log),
+                isSetAside(image, log.id()) ? Optional.of(cause) : Optional.empty(),
+                log.partition() + 1,
+                log.bytes());
+    }
+
+    private static SurveyKeptFiles.Log log(KeptReplica log) {
+        return new SurveyKeptFiles.Log(
+                log.partition(),
+                log.kind().name(),
+                log.startOffset(),
+                log.endOffset(),
+                log.committedOffset(),
+                log.exact(),
+                log.lastEpoch(),
+                log.bytes());
+    }
+}
