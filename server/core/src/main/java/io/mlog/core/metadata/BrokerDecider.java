@@ -58,6 +58,9 @@ final class BrokerDecider {
                 brokerOf(id, command).withLeaving(known.filter(BrokerImage::leaving).isPresent());
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new BrokerRegistered(present));
+        if (known.isEmpty()) {
+            records.addAll(DefaultsDecider.register(image, id));
+        }
         known.ifPresent(earlier -> FencingDecider.replaceBoot(image, earlier, present, records));
         return new Decision.Accepted(records, after -> new Outcome.BrokerId(id));
     }
@@ -92,6 +95,7 @@ final class BrokerDecider {
                 new ArrayList<>(DefaultsDecider.unregister(image, broker.id()));
         records.addAll(KeptDecider.unregister(image, broker.id()));
         records.add(new BrokerUnregistered(broker.id()));
+        records.addAll(DeletionProtection.keepRetention(image, records));
         return Decision.accept(records);
     }
 

@@ -34,6 +34,7 @@ final class CommandDispatcher {
                 || command instanceof MetadataCommand.ReplaceTopicConfigs
                 || command instanceof MetadataCommand.SetConfigs
                 || command instanceof MetadataCommand.ChangeLink
+                || command instanceof MetadataCommand.UnregisterBroker
                 || (command instanceof MetadataCommand.DeclareDefaults declaration
                         && !DefaultsDecider.isFirstOfRetention(image, declaration));
     }

@@ -20,7 +20,6 @@ import java.util.TreeMap;
 /** Decides the {@link ClusterDefaults}, and what a change of them does to topics. */
 final class DefaultsDecider {
     private static final String DEAD_LETTERS = "errors.deadletterqueue.group.enable";
-    private static final String UNDECLARED = "unknown";
 
     private DefaultsDecider() {}
 
@@ -45,22 +44,36 @@ final class DefaultsDecider {
         if (image.level() >= MetadataLevel.KEPT_TOPICS || level < MetadataLevel.KEPT_TOPICS) {
             return List.of();
         }
-        Map<Integer, Map<String, String>> declared = declaredByEach(image);
-        declared.replaceAll((_, values) -> {
-            Map<String, String> marked = new HashMap<>(values);
-            RetentionPolicy.SETTINGS.forEach(setting -> marked.put(setting, UNDECLARED));
-            return Map.copyOf(marked);
-        });
+        return undeclared(image, image.brokers().keySet());
+    }
+
+    /** A new broker does not lengthen the others' retention before it has declared its own. */
+    static List<MetadataRecord> register(MetadataImage image, int brokerId) {
+        boolean limited =
+                image.defaults().declared().values().stream()
+                        .anyMatch(values ->
+                                RetentionPolicy.SETTINGS.stream().anyMatch(values::containsKey));
+        return limited ? undeclared(image, List.of(brokerId)) : List.of();
+    }
+
+    private static List<MetadataRecord> undeclared(
+            MetadataImage image, Collection<Integer> brokers) {
         ClusterDefaults before = image.defaults();
+        Map<Integer, Map<String, String>> declared = new HashMap<>(before.declared());
+        for (int broker : brokers) {
+            Map<String, String> marked = new HashMap<>(before.declaredBy(broker));
+            RetentionPolicy.SETTINGS.forEach(name -> marked.put(name, RetentionPolicy.UNDECLARED));
+            declared.put(broker, Map.copyOf(marked));
+        }
         return List.of(
                 new MetadataRecord.DefaultsChanged(
                         new ClusterDefaults(before.sinceBootstrap(), declared, before.agreed())));
     }
 
-    /** Whether the command only reveals the retention that the broker had before the upgrade. */
+    /** Whether the command only reveals the retention that the broker has had all along. */
     static boolean isFirstOfRetention(MetadataImage image, DeclareDefaults command) {
         Map<String, String> before = image.defaults().declaredBy(command.brokerId());
-        return RetentionPolicy.SETTINGS.stream().map(before::get).anyMatch(UNDECLARED::equals);
+        return RetentionPolicy.SETTINGS.stream().map(before::get).anyMatch(RetentionPolicy.UNDECLARED::equals);
     }
 
     /** The remaining brokers may agree on values that the removed broker did not have. */

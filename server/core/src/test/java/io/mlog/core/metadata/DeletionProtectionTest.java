@@ -110,9 +110,11 @@ class DeletionProtectionTest {
     }
 
     private void startWith(String retentionMs) {
-        cluster.done(
-                new MetadataCommand.DeclareDefaults(
-                        1, cluster.broker(1).bootEpoch(), Map.of("retention-ms", retentionMs)));
+        for (int id : cluster.image().brokers().keySet()) {
+            cluster.done(
+                    new MetadataCommand.DeclareDefaults(
+                            id, cluster.boot(id), Map.of("retention-ms", retentionMs)));
+        }
     }
 
     private String rejection(MetadataCommand command) {

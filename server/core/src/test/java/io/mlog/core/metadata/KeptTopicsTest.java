@@ -171,6 +171,21 @@ class KeptTopicsTest {
     }
 
     @Test
+    void aLowerStartupRetentionCountsWhenNoBrokerHasALongerOne() {
+        declareRetention("60000");
+        cluster.done(cluster.topic("plain", -1, -1, List.of(List.of(1)), Map.of()));
+        int added = cluster.start(Commands.broker("n4", 1, null));
+        declareRetention(added, "60000");
+        declareRetention("30");
+        assertThat(kept().topics()).isEmpty();
+
+        cluster.fence(added);
+        done(new MetadataCommand.UnregisterBroker(added));
+
+        assertThat(former(cluster.topic("plain").id()).ms()).isEqualTo(60_000);
+    }
+
+    @Test
     void deletionsAreFinalWithAnOlderMetadataVersion() {
         cluster = Commands.clusterOf(3, MetadataLevel.LINKS).withTopic(1, 2, 3);
         alter("retention.ms", "7");
@@ -280,10 +295,14 @@ class KeptTopicsTest {
 
     private void declareRetention(String ms) {
         for (int broker = 1; broker <= 3; broker++) {
-            done(
-                    new MetadataCommand.DeclareDefaults(
-                            broker, cluster.boot(broker), Map.of("retention-ms", ms)));
+            declareRetention(broker, ms);
         }
+    }
+
+    private void declareRetention(int broker, String ms) {
+        done(
+                new MetadataCommand.DeclareDefaults(
+                        broker, cluster.boot(broker), Map.of("retention-ms", ms)));
     }
 
     /** Also checks that a repetition changes nothing. */

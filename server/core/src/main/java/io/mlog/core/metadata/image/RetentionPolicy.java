@@ -1,5 +1,7 @@
 package io.mlog.core.metadata.image;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -19,9 +21,12 @@ public record RetentionPolicy(long ms, long bytes) {
                     ClusterDefaults.settingOf(TopicConfigs.RETENTION_MS),
                     ClusterDefaults.settingOf(TopicConfigs.RETENTION_BYTES));
 
+    /** Stands for the startup value of a broker that is new or was just upgraded. */
+    public static final String UNDECLARED = "unknown";
+
     /**
-     * The limits in effect; unlimited without the policy {@code delete}. If the brokers' defaults
-     * differ, the lowest counts, because any broker can become the leader.
+     * The limits in effect; unlimited without the policy {@code delete}. Brokers apply the longest
+     * of their startup values. Of dynamic values the shortest counts, because any broker can lead.
      */
     public static RetentionPolicy of(MetadataImage image, TopicImage topic) {
         String policy = topic.configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "delete");
@@ -58,16 +63,20 @@ public record RetentionPolicy(long ms, long bytes) {
         }
         String setting = ClusterDefaults.settingOf(config);
         String shared = image.configs(ConfigOwner.ALL_BROKERS).get(setting);
-        long lowest = -1;
+        List<Long> dynamic = new ArrayList<>();
+        List<Long> startup = new ArrayList<>();
         for (int broker : image.brokers().keySet()) {
-            String startup = image.defaults().declaredBy(broker).getOrDefault(setting, "-1");
-            long value =
-                    parse(
-                            image.configs(ConfigOwner.broker(broker))
-                                    .getOrDefault(setting, shared == null ? startup : shared));
-            lowest = isBelow(value, lowest) ? value : lowest;
+            String set = image.configs(ConfigOwner.broker(broker)).getOrDefault(setting, shared);
+            String declared = image.defaults().declaredBy(broker).getOrDefault(setting, "-1");
+            if (set != null) {
+                dynamic.add(parse(set));
+            } else if (!declared.equals(UNDECLARED)) {
+                startup.add(parse(declared));
+            }
         }
-        return lowest;
+        return dynamic.isEmpty()
+                ? startup.stream().reduce((a, b) -> isBelow(a, b) ? b : a).orElse(-1L)
+                : dynamic.stream().reduce(-1L, (a, b) -> isBelow(a, b) ? a : b);
     }
 
     /** Brokers skip an invalid value. */
