@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null in a tombstone
  */
-// The value is never changed, and records are not compared.
-@SuppressWarnings("ArrayRecordComponent")
 record KeptRecord(RecordKey key, byte @Nullable [] value) {
     private static final short OFFSETS = 30_000;
     private static final short SHARE_PARTITIONS = 30_001;
