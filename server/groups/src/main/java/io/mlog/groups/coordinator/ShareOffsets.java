@@ -88,7 +88,7 @@ final class ShareOffsets {
         if (!caller.allowsOnGroup(Operation.DESCRIBE, request.groupId())) {
             throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
         }
-        admission.useOffsets(request.groupId());
+        Set<String> hidden = admission.useOffsets(request.groupId());
         if (request.topics() != null) {
             return describeNamed(request, caller);
         }
@@ -97,6 +97,7 @@ final class ShareOffsets {
                 .thenApply(all ->
                         all.setTopics(
                                 all.topics().stream()
+                                        .filter(topic -> !hidden.contains(topic.topicName()))
                                         .filter(topic -> caller.access().sees(topic.topicName()))
                                         .toList()));
     }

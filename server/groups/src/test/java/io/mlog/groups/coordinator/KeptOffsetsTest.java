@@ -357,6 +357,7 @@ final class KeptOffsetsTest {
     void aShareGroupWithoutMembersContinuesAtItsStartOffsets(String name) {
         TopicId jobs = finishJobsUpTo(42);
         broker.keepTopic(jobs);
+        assertThat(new ShareAdmin(broker).offsets(GROUP).topics()).isEmpty();
         assertThat(startOffsets()).isEmpty();
         awaitKeptRecords(1);
         failOver();
