@@ -105,7 +105,7 @@ public final class DeletedTopics {
         } while (after.isPresent());
         entries.sort(
                 Comparator.comparing(ListDeletedTopics.Entry::topic)
-                        .thenComparingLong(entry -> entry.sinceMs().orElse(0)));
+                        .thenComparingLong(ListDeletedTopics.Entry::index));
         discards.sort(Comparator.comparing(ListDeletedTopics.Discard::topic));
         return new ListDeletedTopics.Response(
                 page.windowMs(), entries, discards, List.copyOf(unreachable), Optional.empty());

@@ -76,6 +76,8 @@ public final class ListDeletedTopics {
      *     unknown-directory} or {@code truncation}
      * @param sourceId for the cause {@code retention}, the ID of the topic that lost the records
      * @param localBytes the sum over all replicas on the brokers that responded
+     * @param index the metadata index of the deletion or the retention change, which orders the
+     *     entries; 0 for data that was set aside
      * @param sinceMs the time of the deletion or the retention change, in ms since the epoch; empty
      *     for data that was set aside
      * @param untilMs when the entry expires, unless a disk needs the space earlier; empty for data
@@ -89,6 +91,7 @@ public final class ListDeletedTopics {
             int partitions,
             long localBytes,
             long remoteBytes,
+            @OmitDefault long index,
             OptionalLong sinceMs,
             OptionalLong untilMs) {
         /** Whether a broker has set the data aside. It may be the only copy of its records. */

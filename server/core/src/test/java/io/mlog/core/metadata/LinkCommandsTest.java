@@ -239,6 +239,21 @@ class LinkCommandsTest {
     }
 
     @Test
+    void anUndeletedTopicIsNotLinked() {
+        cluster.done(new DeleteTopic("orders", ORDERS));
+        KeptStep.Holders first = new KeptStep.Holders(List.of(1), 0);
+        int partitions = cluster.image().kept().topic(ORDERS).orElseThrow().partitions().size();
+
+        cluster.done(
+                new ChangeKept(
+                        new KeptStep.Undelete(
+                                ORDERS, "orders", Collections.nCopies(partitions, first))));
+
+        assertThat(cluster.topic("orders").id()).isEqualTo(ORDERS);
+        assertThat(cluster.image().links().topics()).isEmpty();
+    }
+
+    @Test
     void aDeletedTopicReturnsWithHigherEpochsUnlessItWasPromoted() {
         done(stop());
         PartitionImage deleted = cluster.topic("orders").partitions().get(1);

@@ -122,6 +122,7 @@ record Listing(MetadataImage image, long nowMs) {
                 kept.partitions().size(),
                 localBytes,
                 kept.remote().values().stream().mapToLong(RemoteLog::bytes).sum(),
+                kept.index(),
                 OptionalLong.of(kept.untilMs(0, nowMs)),
                 OptionalLong.of(kept.untilMs(KeptImage.windowMs(image), nowMs)));
     }
@@ -134,6 +135,7 @@ record Listing(MetadataImage image, long nowMs) {
                 Optional.empty(),
                 files.partitions(),
                 files.bytes(),
+                0,
                 0,
                 OptionalLong.empty(),
                 OptionalLong.empty());

@@ -61,8 +61,8 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                     () -> NOW_MS,
                     Runnable::run);
 
-    KeepingCluster() {
-        apply(new MetadataCommand.CreateCluster("cluster", MetadataLevel.KEPT_TOPICS));
+    KeepingCluster(int metadataVersion) {
+        apply(new MetadataCommand.CreateCluster("cluster", metadataVersion));
         for (int id = 1; id <= 3; id++) {
             HostPort address = new HostPort("broker", id);
             apply(

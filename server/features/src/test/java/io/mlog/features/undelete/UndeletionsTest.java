@@ -9,6 +9,7 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -26,7 +27,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class UndeletionsTest {
-    private final KeepingCluster cluster = new KeepingCluster();
+    private KeepingCluster cluster = new KeepingCluster(MetadataLevel.KEPT_TOPICS);
     private FakeCaller caller = FakeCaller.user("ann");
 
     @Test
@@ -261,6 +262,16 @@ class UndeletionsTest {
         assertThat(discard("orders", id, true).unreachable()).containsExactly("node-3");
         assertThat(cluster.files).singleElement().matches(log -> log.brokerId() == 3);
         assertThat(caller.audit()).hasSize(1);
+    }
+
+    @Test
+    void anOlderMetadataVersionIsExplained() {
+        cluster = new KeepingCluster(MetadataLevel.KEPT_TOPICS - 1);
+        TopicId id = cluster.deleted("orders", 1);
+
+        assertFails(ErrorCode.UNSUPPORTED_VERSION, "are final", () -> list(Optional.empty()));
+        assertFails(ErrorCode.UNSUPPORTED_VERSION, "finish-upgrade", () -> plan("orders"));
+        assertFails(ErrorCode.UNSUPPORTED_VERSION, "are final", () -> discard("orders", id, true));
     }
 
     private ListDeletedTopics.Response list(Optional<TopicId> after) {
