@@ -90,6 +90,11 @@ public final class DeletedTopics {
         return new DiscardDeletedTopics.Response(pending, List.copyOf(unreachable));
     }
 
+    /** Permanently deletes the data of one entry. An entry that does not exist is ignored. */
+    public DiscardDeletedTopics.Response discard(DiscardDeletedTopics.Entry entry) {
+        return call(new DiscardDeletedTopics.Request(List.of(entry)));
+    }
+
     private ListDeletedTopics.Response list(Optional<String> topic, boolean metadataOnly) {
         List<ListDeletedTopics.Entry> entries = new ArrayList<>();
         List<ListDeletedTopics.Discard> discards = new ArrayList<>();

@@ -156,6 +156,14 @@ public final class Console implements Pages, AutoCloseable {
                                                     : Permission.CONFIGURE_TOPIC,
                                             "topic")),
                     route("delete-topic", Kind.COMMAND, Commands::deleteTopic),
+                    route("deleted-topics", Kind.READ, DeletedTopicViews::list),
+                    route("undelete-plan", Kind.READ, DeletedTopicViews::plan),
+                    route(
+                            "undelete",
+                            Kind.COMMAND,
+                            DeletedTopicViews::undelete,
+                            onTopic(Permission.READ_TOPIC)),
+                    route("discard", Kind.COMMAND, DeletedTopicViews::discard),
                     route("write", Kind.COMMAND, Commands::write, onTopic(Permission.WRITE_TOPIC)),
                     route(
                             "set-offsets",

@@ -54,7 +54,7 @@ final class EveryRouteTest {
     private static final String PASSWORD = "the password of alice";
     private static final String SCHEMA = "{\"schema\":\"\\\"long\\\"\"}";
     private static final String CONSOLE_QUERY =
-            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll";
+            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages";
 
     /** These need no authentication. */
     private static final Set<String> PUBLIC =
@@ -69,6 +69,7 @@ final class EveryRouteTest {
                     "POST /api/cluster",
                     "POST /api/overview",
                     "POST /api/topics",
+                    "POST /api/deleted-topics",
                     "POST /api/groups",
                     "POST /api/schemas",
                     "POST /api/history",

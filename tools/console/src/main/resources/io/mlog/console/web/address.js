@@ -17,6 +17,8 @@ const topicPath = name => `/topics/${encodeURIComponent(name)}`;
 export const parameters = () => Object.fromEntries(new URLSearchParams(location.search));
 export const here = changes => url(ownPath(), { ...parameters(), ...changes });
 export const topicUrl = name => url(topicPath(name));
+// Not in the path, where every word can be the name of a topic.
+export const deletedUrl = like => url('/topics', { deleted: 1, like });
 export const recordUrl = (topic, { partition, offset }, view) => url(`${topicPath(topic)}/record`, { partition, offset, ...view });
 // Not in the path: a group may be called "..".
 export const groupUrl = name => url('/groups', { name });

@@ -2,6 +2,7 @@
 import { html, render, Visitor } from './ui.js';
 import { LINKS_PATH, PREFIX, RUNBOOK_PATH, SCHEMAS_PATH, SECURITY_PATH, TRANSACTIONS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
 import { useAnswer } from './api.js';
+import { DeletedTopics } from './deleted-topics.js';
 import { inUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
@@ -28,9 +29,9 @@ const SECTIONS = {
 };
 
 function page(section, part, tab = '') {
-  const { name } = parameters();
+  const { name, deleted } = parameters();
   switch (section) {
-    case 'topics': return part ? html`<${Topic} key=${part} topic=${part} tab=${tab} />` : html`<${Topics} />`;
+    case 'topics': return part ? html`<${Topic} key=${part} topic=${part} tab=${tab} />` : html`<${deleted ? DeletedTopics : Topics} />`;
     case 'groups': return name ? html`<${Group} key=${name} group=${name} />` : html`<${Groups} />`;
     case 'console': return html`<${{ links: Links, runbook: Runbook, transactions: Transactions, security: Security }[part] ?? Schemas} tab=${tab} />`;
     case 'brokers': return name ? html`<${Broker} key=${name} node=${name} />` : html`<${Brokers} />`;

@@ -11,7 +11,7 @@ const CONFIG = String.raw`config(?: --node=${WORD})?(?: --set [\w-]+=(?:-?${WORD
 const REPLICATE = String.raw`topic reassign ${WORD} --replication-factor \d+`;
 const FINISH_UPGRADE = 'cluster finish-upgrade';
 
-const READ_ONLY = `(?:why topic|why partition|topic describe) ${WORD}|cluster balance|cluster backup|group lag`;
+const READ_ONLY = `(?:why topic|why partition|topic describe) ${WORD}|cluster balance|cluster backup|group lag|topic deleted`;
 
 const REPAIRS = {
   SETTINGS_DIFFER: CONFIG,
@@ -22,6 +22,7 @@ const REPAIRS = {
   UPGRADE_HELD: FINISH_UPGRADE,
   TAKE_OVER_HELD: FINISH_UPGRADE,
   ERASURE_PAUSED: `topic alter ${WORD} --config ${WORD}=false`,
+  DATA_KEPT: String.raw`topic undelete ${WORD}(?: --id=[\w-]{22})?`,
   BACKUP_AVAILABLE: `cluster restore --from ${WORD}`,
   LINK_NOT_COPYING: `link resume ${WORD}`,
   LINK_STOPPED: `link resume ${WORD}`,

@@ -1,6 +1,6 @@
 // Findings by cause, with their commands and with links to the runbook and to the page on which each can be fixed.
 import { html, useState } from './ui.js';
-import { SCHEMAS_PATH, brokerUrl, groupUrl, linkUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
+import { SCHEMAS_PATH, brokerUrl, deletedUrl, groupUrl, linkUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
 import { commandsOf } from './finding-commands.js';
 import { number, plural } from './format.js';
 import { Shell } from './parts.js';
@@ -18,6 +18,7 @@ function remedy({ cause, about, name }) {
   if (cause === 'TIERING_INACTIVE') return [`${topicUrl(name)}/settings`, 'View configs'];
   if (cause === 'SCHEMAS_LOST') return [url(SCHEMAS_PATH), 'View schemas'];
   if (cause === 'SINGLE_REPLICA') return [url('/topics'), 'View topics'];
+  if (['DATA_KEPT', 'DATA_SET_ASIDE'].includes(cause)) return [deletedUrl(), 'View deleted topics'];
   if (cause === 'OPEN_TRANSACTION') return [transactionsUrl(name), 'View transactions'];
   if (cause === 'AT_TRANSACTION') return [transactionsUrl(), 'View transactions'];
   if (['DISK_FULL', 'BALANCE_DISK_FULL', 'BALANCE_NO_ROOM'].includes(cause)) return [url('/topics', { sort: '-bytes' }), 'View largest topics'];

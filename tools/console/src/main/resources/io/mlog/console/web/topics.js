@@ -1,6 +1,6 @@
 // The list of topics.
 import { html } from './ui.js';
-import { parameters, topicUrl } from './address.js';
+import { deletedUrl, parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, inUnits, number } from './format.js';
@@ -45,7 +45,7 @@ export const NoTopics = () => html`
 export function Topics() {
   const none = parameters().like ? html`<p>No topic matches this filter.</p>` : html`<${NoTopics} />`;
   return html`
-    <${Title} text="Topics"><${NewTopic} /><//>
+    <${Title} text="Topics"><a href=${deletedUrl()}>Deleted topics</a><${NewTopic} /><//>
     <${NameFilter} />
     <${Answered} answer=${useAnswer('topics', parameters())}>${topics => html`
       <${PagedTable} label="Topics" of=${topics} columns=${columns(topics.rows)} id=${topic => topic.name} empty=${none} />`}
