@@ -156,6 +156,7 @@ public final class Console implements Pages, AutoCloseable {
                                                     : Permission.CONFIGURE_TOPIC,
                                             "topic")),
                     route("delete-topic", Kind.COMMAND, Commands::deleteTopic),
+                    route("preview", Kind.QUESTION, Previews::of),
                     route("deleted-topics", Kind.READ, DeletedTopicViews::list),
                     route("undelete-plan", Kind.READ, DeletedTopicViews::plan),
                     route(

@@ -54,7 +54,7 @@ final class EveryRouteTest {
     private static final String PASSWORD = "the password of alice";
     private static final String SCHEMA = "{\"schema\":\"\\\"long\\\"\"}";
     private static final String CONSOLE_QUERY =
-            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages";
+            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages&change=deletion";
 
     /** These need no authentication. */
     private static final Set<String> PUBLIC =
@@ -70,6 +70,7 @@ final class EveryRouteTest {
                     "POST /api/overview",
                     "POST /api/topics",
                     "POST /api/deleted-topics",
+                    "POST /api/preview",
                     "POST /api/groups",
                     "POST /api/schemas",
                     "POST /api/history",

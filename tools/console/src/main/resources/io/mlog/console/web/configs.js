@@ -2,9 +2,10 @@
 import { html } from './ui.js';
 import { parameters } from './address.js';
 import { command, useAnswer } from './api.js';
-import { Action, Dialog, useForm } from './dialog.js';
+import { Action, useForm } from './dialog.js';
 import { inUnits } from './format.js';
 import { Answered, Choice, Field, NameFilter } from './parts.js';
+import { PreviewedDialog } from './preview.js';
 import { mlog } from './shell.js';
 import { Section } from './table.js';
 
@@ -52,7 +53,8 @@ function ChangeConfig({ topic, config, onClose }) {
   const [{ value }, field] = useForm({ value: config.value ?? '' });
   const line = `${config.name}=${value.trim()}`;
   return html`
-    <${Dialog} title="Change ${config.name}" verb="Change" onClose=${onClose}
+    <${PreviewedDialog} title="Change ${config.name}" verb="Change" onClose=${onClose}
+      change=${{ change: 'config', topic, name: config.name }} value=${value}
       run=${() => command('alter-topic', { topic }, line)} shell=${mlog('topic alter', { topic, config: line })}>
       <${ValueField} name=${config.name} field=${field('value')} />
     <//>`;
@@ -77,7 +79,8 @@ function ChangeSetting({ node, setting: { name, value: before, source, meaning }
   const [{ value, scope }, field] = useForm({ value: before ?? '', scope: source === 'node' ? 'node' : 'all' });
   const target = scope === 'node' ? node : undefined;
   return html`
-    <${Dialog} title="Change ${name}" verb="Change" onClose=${onClose}
+    <${PreviewedDialog} title="Change ${name}" verb="Change" onClose=${onClose}
+      change=${{ change: 'setting', name, node: target }} value=${value}
       run=${() => command('change-setting', { name, node: target }, value)} shell=${mlog('config', { node: target, set: `${name}=${value.trim()}` })}>
       <p>${meaning}</p>
       <${Choice} label="Apply to" options=${{ all: 'All brokers', node: `Only ${node}` }} ...${field('scope')} />

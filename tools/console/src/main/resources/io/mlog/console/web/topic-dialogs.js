@@ -5,6 +5,7 @@ import { command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
 import { number } from './format.js';
 import { Field } from './parts.js';
+import { PreviewedDialog } from './preview.js';
 import { mlog } from './shell.js';
 
 export function CreateTopic({ onClose }) {
@@ -29,7 +30,7 @@ export function CreateTopic({ onClose }) {
 export function AddPartitions({ summary, onClose }) {
   const [form, field] = useForm({ topic: summary.name, partitions: summary.partitions + 1 });
   return html`
-    <${Dialog} title="Add partitions" verb="Add" onClose=${onClose}
+    <${PreviewedDialog} title="Add partitions" verb="Add" onClose=${onClose} change=${{ change: 'partitions', ...form }}
       run=${() => command('alter-topic', form)} shell=${mlog('topic alter', form)}>
       <p>Adding partitions can change the partition to which a key is written. Partitions cannot be removed later.</p>
       <${Field} label="Total number of partitions" type="number" required min=${summary.partitions + 1} ...${field('partitions')} />
@@ -40,7 +41,8 @@ export function AddPartitions({ summary, onClose }) {
 export function DeleteRecords({ topic, partition, offset: first = '', log, onClose }) {
   const [{ offset, typed }, field] = useForm({ offset: String(first) });
   return html`
-    <${Dialog} title="Delete records of ${topic}-${partition}" verb="Delete records" danger disabled=${typed !== topic} onClose=${onClose}
+    <${PreviewedDialog} title="Delete records of ${topic}-${partition}" verb="Delete records" danger disabled=${typed !== topic} onClose=${onClose}
+      change=${{ change: 'records', topic, partition, offset }}
       run=${() => command('delete-records', { topic, partition, offset })} shell=${mlog('topic delete-records', { topic, partition, 'before-offset': offset })}>
       <p>This permanently deletes every record of the partition below the offset, even if a consumer has not read it yet.</p>
       ${log && html`<p class="quiet">The log starts at offset ${number(log.start)}. To delete all of its records, enter ${log.end}.</p>`}
@@ -56,9 +58,9 @@ export function DeleteTopic({ summary: { name: topic }, onClose }) {
     go(url('/topics'));
   };
   return html`
-    <${Dialog} title="Delete ${topic}" verb="Delete" danger disabled=${typed !== topic} run=${run} onClose=${onClose}
-      shell=${mlog('topic delete', { topic })}>
-      <p>This permanently deletes the topic and all of its records.</p>
+    <${PreviewedDialog} title="Delete ${topic}" verb="Delete" danger disabled=${typed !== topic} run=${run} onClose=${onClose}
+      change=${{ change: 'deletion', topic }} shell=${mlog('topic delete', { topic })}>
+      <p>Clients lose access to the topic and all of its records at once.</p>
       <${Field} label="Type the topic name to confirm" ...${field('typed')} />
     <//>`;
 }
