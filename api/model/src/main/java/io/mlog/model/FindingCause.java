@@ -46,6 +46,7 @@ public enum FindingCause {
     STATE_NOT_LOADED,
     SCHEMAS_LOST,
     AMBIGUOUS_SUBJECT,
+    DATA_KEPT,
 
     // Consumer groups
     BEHIND,

@@ -1,19 +1,24 @@
 package io.mlog.inspection;
 
+import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
+import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
+import io.mlog.services.FindingReport.Level;
 import io.mlog.services.Health;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.Services;
@@ -23,8 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * One ListFindings. What partitions lack is put down to the broker that causes it, and told once
@@ -33,6 +41,9 @@ import java.util.TreeMap;
 public final class NodeFindings {
     /** A transaction that is open for longer is a warning. */
     private static final long LONG_OPEN_MS = 60_000;
+
+    /** Listing kept files needs a controller, and the findings of an outage must not wait. */
+    private static final long KEPT_FILES_WAIT_MS = 1000;
 
     private final Services services;
     private final ListFindings.Request request;
@@ -77,7 +88,7 @@ public final class NodeFindings {
         }
         Collection<TopicImage> topics =
                 request.topic().isPresent()
-                        ? List.of(logs.topic(request.topic().get()))
+                        ? List.of(existing(request.topic().get(), caller))
                         : image.topicsByName().values();
         topics.stream().filter(topic -> caller.sees(topic.name())).forEach(this::topic);
         reportCorruptFollowers();
@@ -98,6 +109,7 @@ public final class NodeFindings {
                 new FeatureFindings(caller, request, services.broker().clusterId(), nodeId);
         services.broker().report(features);
         LayoutFindings.cappedMinIsr(image, topics, features);
+        reportKept(caller, features);
         if (features.coversCluster()) {
             LayoutFindings.report(image, caller, features);
             reportUnchecked(caller, features);
@@ -111,6 +123,44 @@ public final class NodeFindings {
         findings.addAll(features.all());
         return new ListFindings.Response(
                 findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
+    }
+
+    /** The error for a deleted topic says how to bring it back. */
+    private TopicImage existing(String name, Caller caller) {
+        try {
+            return logs.topic(name);
+        } catch (MlogException failure) {
+            if (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+                throw failure;
+            }
+            throw new KeptFindings(services.topics().metadata(), caller, request.topic(), nowMs)
+                    .newest()
+                    .map(advice ->
+                            new MlogException(failure.code(), failure.reason() + ". " + advice))
+                    .orElse(failure);
+        }
+    }
+
+    private void reportKept(Caller caller, FeatureFindings report) {
+        KeptFindings kept = new KeptFindings(image, caller, request.topic(), nowMs);
+        if (request.topic().isEmpty()) {
+            kept.report(report, this::withKeptFiles);
+            return;
+        }
+        String topic = request.topic().get();
+        kept.newest()
+                .ifPresent(advice ->
+                        report.topic(Level.ADVICE, FindingCause.DATA_KEPT, topic, 0, advice));
+    }
+
+    /** If the files cannot be listed, every entry may have some, and the advice is still true. */
+    private Set<TopicId> withKeptFiles(Set<TopicId> ids) {
+        return services.keptFiles()
+                .list(ids)
+                .thenApply(kept -> kept.stream().map(KeptReplica::id).collect(Collectors.toSet()))
+                .exceptionally(_ -> ids)
+                .completeOnTimeout(ids, KEPT_FILES_WAIT_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private void reportUnchecked(Caller caller, FeatureFindings report) {

@@ -137,6 +137,10 @@ public final class WhyCommand implements Callable<Integer> {
                 case GROUP -> inspector.groupFindings(inspector.lag(name));
             };
         } catch (MlogException e) {
+            if (kind == Kind.TOPIC && e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+                // Only this error says how a deleted topic comes back.
+                throw e;
+            }
             // Brokers of 0.1.0 have no findings, and text needs them only to refer to the runbook.
             if (kind != Kind.CLUSTER && (e.code() == ErrorCode.UNKNOWN_TYPE || !output.isJson())) {
                 return List.of();

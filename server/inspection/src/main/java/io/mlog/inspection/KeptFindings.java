@@ -1,0 +1,133 @@
+package io.mlog.inspection;
+
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.model.FindingCause;
+import io.mlog.model.Plural;
+import io.mlog.model.TopicId;
+import io.mlog.services.Caller;
+import io.mlog.services.FindingReport;
+import io.mlog.services.FindingReport.Level;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Advice about deletions that can still be undone, limited to the topics that the caller may
+ * describe. Clients show one finding for each subject, so the cluster gets at most three of them,
+ * however many entries and brokers it has.
+ */
+final class KeptFindings {
+    private static final int NAMED_DELETIONS = 2;
+
+    private final List<KeptTopic> newestFirst;
+    private final long windowMs;
+    private final long nowMs;
+
+    /** With a {@code topic}, only the entries with that former name count. */
+    KeptFindings(MetadataImage image, Caller caller, Optional<String> topic, long nowMs) {
+        this.newestFirst =
+                image.kept().topics().values().stream()
+                        .filter(entry -> topic.orElse(entry.name()).equals(entry.name()))
+                        .filter(entry -> caller.sees(entry.name()))
+                        .sorted(
+                                Comparator.comparingLong(KeptTopic::index)
+                                        .reversed()
+                                        .thenComparing(KeptTopic::name))
+                        .toList();
+        this.windowMs = KeptImage.windowMs(image);
+        this.nowMs = nowMs;
+    }
+
+    /** The advice about the newest entry, whether or not it has records yet. */
+    Optional<String> newest() {
+        return newestFirst.stream()
+                .findFirst()
+                .map(entry -> advice(entry) + others(newestFirst.size() - 1, "older deletion"));
+    }
+
+    /**
+     * Reports the newest deleted topics, and the newest shortened retention that has removed
+     * records.
+     *
+     * @param withFiles returns those of the IDs for which this broker may have kept files
+     */
+    void report(FindingReport report, UnaryOperator<Set<TopicId>> withFiles) {
+        List<KeptTopic> deleted = withCause(KeptTopic.Deletion.class);
+        Set<String> names = new HashSet<>();
+        List<KeptTopic> named =
+                deleted.stream()
+                        .filter(entry -> names.add(entry.name()))
+                        .limit(NAMED_DELETIONS)
+                        .toList();
+        int unnamed = deleted.size() - named.size();
+        for (KeptTopic entry : named) {
+            String sentence = advice(entry) + others(unnamed, "more deleted topic");
+            report.topic(Level.ADVICE, FindingCause.DATA_KEPT, entry.name(), 0, sentence);
+            unnamed = 0;
+        }
+        reportRetention(report, withFiles);
+    }
+
+    /** Brokers have different files, so a common subject keeps their findings to one line. */
+    private void reportRetention(FindingReport report, UnaryOperator<Set<TopicId>> withFiles) {
+        List<KeptTopic> shortened = withCause(KeptTopic.Retention.class);
+        if (shortened.isEmpty()) {
+            return;
+        }
+        Set<TopicId> local =
+                withFiles.apply(shortened.stream().map(KeptTopic::id).collect(Collectors.toSet()));
+        shortened.stream()
+                .filter(entry -> local.contains(entry.id()) || hasRemoteRecords(entry))
+                .findFirst()
+                .map(entry ->
+                        advice(entry) + others(shortened.size() - 1, "more shortened retention"))
+                .ifPresent(sentence ->
+                        report.add(
+                                new FindingReport.Entry(
+                                        Level.ADVICE,
+                                        FindingCause.DATA_KEPT,
+                                        "cluster",
+                                        "",
+                                        0,
+                                        sentence)));
+    }
+
+    private List<KeptTopic> withCause(Class<? extends KeptTopic.Cause> cause) {
+        return newestFirst.stream().filter(entry -> cause.isInstance(entry.cause())).toList();
+    }
+
+    private static boolean hasRemoteRecords(KeptTopic entry) {
+        return !entry.remote().values().stream().allMatch(RemoteLog::isEmpty);
+    }
+
+    /** The command has the ID, because the name can belong to several entries. */
+    private String advice(KeptTopic entry) {
+        String name = entry.name();
+        Instant until = Instant.ofEpochSecond(entry.untilMs(windowMs, nowMs) / 1000);
+        String command =
+                "mlog topic undelete %s%s --id=%s"
+                        .formatted(name.startsWith("-") ? "--topic=" : "", name, entry.id());
+        return switch (entry.cause()) {
+            case KeptTopic.Deletion _ ->
+                    "A topic named %s was deleted, and is kept until %s. To bring it back, run %s."
+                            .formatted(name, until, command);
+            case KeptTopic.Retention _ ->
+                    "The retention of %s was shortened, and the records that this removes are kept until %s. If that was a mistake, correct the retention, and then run %s."
+                            .formatted(name, until, command);
+        };
+    }
+
+    private static String others(int count, String noun) {
+        return count == 0
+                ? ""
+                : " To list %s, run mlog topic deleted.".formatted(Plural.of(count, noun));
+    }
+}
