@@ -131,6 +131,7 @@ class ConsoleTest {
                     }
                     return !reported;
                 });
+        admin.deletedTopics().discard(admin.deletedTopics().list(Optional.empty()).entries());
     }
 
     @AfterAll
@@ -359,6 +360,45 @@ class ConsoleTest {
                     .press("Delete")
                     .see("No topics yet");
         }
+    }
+
+    @Test
+    void aDeletionIsPreviewedAndCanBeUndoneOrMadeFinal() throws Exception {
+        write("mistake", NewRecord.of("precious"));
+        visit("/topics/mistake/settings")
+                .press("Change retention.ms")
+                .fill("Value (leave empty for the default)", "7")
+                .see("(7 milliseconds)")
+                .press("Close");
+        browser.press("Delete topic…")
+                .see("about 1 record")
+                .see("can be undone for 24 hours")
+                .accessible()
+                .fill("Type the topic name to confirm", "mistake")
+                .press("Delete")
+                .play("closed");
+        browser.open(site + "/").see("A topic named mistake was deleted");
+
+        write("mistake", NewRecord.of("successor"));
+        browser.follow("View deleted topics").play("seeRow", "mistake Topic deleted").accessible();
+        browser.press("Restore mistake")
+                .see("--as mistake-undeleted")
+                .fill("Name of the restored topic", "<img src=x onerror='ran=1'>")
+                .press("Restore topic")
+                .see("use only a-z")
+                .play("noMarkupRan")
+                .accessible();
+        browser.fill("Name of the restored topic", "rescued").press("Restore topic").see("precious");
+
+        admin.deleteTopic("rescued");
+        browser.follow("Topics")
+                .follow("Deleted topics")
+                .press("Discard rescued")
+                .play("disabled", "Discard")
+                .fill("Type the topic name to confirm", "rescued")
+                .press("Discard")
+                .play("closed");
+        assertThat(admin.deletedTopics().list(Optional.of("rescued")).entries()).isEmpty();
     }
 
     @Test
