@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +65,7 @@ public final class DataDirectory implements AutoCloseable {
     private final AtomicBoolean unsound = new AtomicBoolean();
     private final AtomicBoolean largeSegments = new AtomicBoolean();
     private final MovedLogs changes = new MovedLogs();
+    private volatile Predicate<TopicId> holds = _ -> false;
     private DirectoryMetadata.Identity identity;
 
     /** Of the root when it was opened, until they are read ahead; guarded by this. */
@@ -333,11 +335,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private LogContext context(FoundPartition partition) {
+        TopicId topicId = partition.topicId();
         return new LogContext(
                 store,
                 partition.directory(),
                 partition.topicPartition(),
-                partition.topicId(),
+                topicId,
                 diskSpace.shareOf(partition.topicPartition().topic()),
                 buffers,
                 checkpoints::writeRecoveryPoints,
@@ -345,7 +348,16 @@ public final class DataDirectory implements AutoCloseable {
                 unsound,
                 largeSegments,
                 changes.reporter(partition.topicPartition()),
-                synced);
+                synced,
+                () -> holds.test(topicId));
+    }
+
+    /**
+     * Sets which topics' logs hold the segments that leave their start. Call it before any log is
+     * opened. The test must not block.
+     */
+    public void holdSegmentsOf(Predicate<TopicId> topics) {
+        holds = topics;
     }
 
     /** The logs whose start or end has moved, or that were deleted. */

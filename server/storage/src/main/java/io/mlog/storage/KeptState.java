@@ -71,7 +71,7 @@ public record KeptState(
     }
 
     /** Reads the file in a directory; a missing or corrupt file gives {@link #NONE}. */
-    static KeptState read(FileStore store, Path directory) throws IOException {
+    public static KeptState read(FileStore store, Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         try {
             return decode(CheckedFile.read(store, file, FileKind.KEPT_STATE));
@@ -84,7 +84,7 @@ public record KeptState(
     }
 
     /** Writes the file. A log that never had a record has nothing to lose, and needs no fsync. */
-    void write(FileStore store, Path directory, boolean neverUsed) throws IOException {
+    public void write(FileStore store, Path directory, boolean neverUsed) throws IOException {
         LogPosition point = durable == null ? new LogPosition(-1, 0, 0) : durable;
         ByteBuffer body = ByteBuffer.allocate(BYTES).putLong(startOffset).putLong(committedOffset);
         body.putInt(exactEpoch).put((byte) (outsideIsr ? 1 : 0));

@@ -39,6 +39,7 @@ public final class Disk implements AutoCloseable {
     public PartitionLog log;
     public RecoveryReport report = new RecoveryReport(false, 0, 0, "", false, List.of());
     public ProducerState producers = ProducerState.NONE;
+    public boolean holds;
 
     private final Random random;
 
@@ -63,7 +64,9 @@ public final class Disk implements AutoCloseable {
 
     private DataDirectory openDirectory() throws IOException {
         Clock clock = Clock.fixed(Instant.ofEpochMilli(nowMs.get()), ZoneOffset.UTC);
-        return DataDirectory.open(store, ROOT, 0, clock, random);
+        DataDirectory opened = DataDirectory.open(store, ROOT, 0, clock, random);
+        opened.holdSegmentsOf(id -> holds && id.equals(ORDERS_ID));
+        return opened;
     }
 
     public DiskFaults faults() {

@@ -22,6 +22,7 @@ final class LogState {
     private final LogHealth health;
     private final LogSegments segments;
     private final DroppedSegments dropped;
+    private final HeldSegments held;
     private final SegmentSearch search;
     private final FirstSegmentMark mark;
     private volatile LeaderEpochs epochs;
@@ -38,7 +39,9 @@ final class LogState {
         this.health = new LogHealth(context.topicPartition(), context.unsound());
         this.segments = new LogSegments(segments);
         this.mark = mark;
-        this.dropped = new DroppedSegments(context, () -> mark.move(this::firstBase));
+        Runnable moveMark = () -> mark.move(this::firstBase);
+        this.dropped = new DroppedSegments(context, moveMark);
+        this.held = new HeldSegments(context, startOffset, moveMark);
         this.search = new SegmentSearch(context.buffers());
         this.epochs = epochs;
         this.startOffset = startOffset;
@@ -103,6 +106,10 @@ final class LogState {
         return dropped;
     }
 
+    HeldSegments held() {
+        return held;
+    }
+
     SegmentSearch search() {
         return search;
     }
@@ -139,6 +146,7 @@ final class LogState {
 
     /** Makes records below {@code offset} unreadable. */
     void startAt(long offset) {
+        held.startMoves(offset, epochs);
         startOffset = offset;
         epochs = epochs.startingAt(offset);
         moved();
@@ -151,6 +159,7 @@ final class LogState {
 
     /** Empties the log; the next record will have {@code offset}. */
     void restartAt(long offset) {
+        held.restartAt(offset);
         startOffset = offset;
         epochs = LeaderEpochs.EMPTY;
     }

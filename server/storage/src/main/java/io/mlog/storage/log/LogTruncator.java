@@ -110,7 +110,11 @@ final class LogTruncator {
         log.segments().removeFirst(count);
         for (int i = 0; i < count; i++) {
             try {
-                log.dropped().add(list[i]);
+                if (log.held().add(list[i], log.epochs())) {
+                    log.dropped().addClosing(list[i]);
+                } else {
+                    log.dropped().add(list[i]);
+                }
             } catch (IOException e) {
                 LOGGER.warn("cannot delete {}: {}", list[i].path(), e.getMessage());
                 log.dropped().addClosing(list[i]);

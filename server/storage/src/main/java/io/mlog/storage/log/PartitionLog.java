@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.compaction.CompactionBacklog;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -160,6 +162,24 @@ public final class PartitionLog {
     public void roll() {
         log.health().check();
         appender.roll();
+    }
+
+    /**
+     * Closes the active segment before the log start moves to {@code offset}, if its first records
+     * are to be {@link #held}. They would otherwise wait until the segment is full.
+     */
+    public void rollForHold(long offset) {
+        if (offset > Math.max(logStartOffset(), log.segments().active().baseOffset())
+                && log.held().isActive()) {
+            try {
+                roll();
+            } catch (MlogException failure) {
+                // On a full disk the log start must still move, because that frees space.
+                if (failure.code() != ErrorCode.DISK_FULL) {
+                    throw failure;
+                }
+            }
+        }
     }
 
     /**
@@ -609,7 +629,22 @@ public final class PartitionLog {
     /** Unlinks the dropped segments that no reader holds, and the kept ones that were replaced. */
     public void reapDeleted() {
         log.dropped().reap();
+        log.held().deleteAbandoned();
         kept.deleteReplaced();
+    }
+
+    /** The segments that left this log while a shorter retention can be undone. */
+    public HeldSegments held() {
+        return log.held();
+    }
+
+    /**
+     * The first marker of each of these producers between the offsets, in the order of the log. A
+     * producer is omitted unless the segments have every batch up to its marker.
+     */
+    public List<MarkerBatch> firstMarkers(Set<Long> producerIds, long offset, long limitOffset)
+            throws IOException {
+        return new MarkerSearch(producerIds, offset, limitOffset).in(log.segments().list());
     }
 
     /**

@@ -40,7 +40,11 @@ final class Retention {
         int count = droppable(limits, nowMs, uptimeMs);
         if (count > 0) {
             logDeletion(limits, count, nowMs, uptimeMs);
-            log.startAt(log.segments().list()[count].baseOffset());
+            long start = log.segments().list()[count].baseOffset();
+            if (limits.local()) {
+                log.held().excludeBelow(start); // The remote store still has these records.
+            }
+            log.startAt(start);
         }
         return truncator.dropBelowStart();
     }

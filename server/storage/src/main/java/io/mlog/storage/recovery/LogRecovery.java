@@ -11,6 +11,7 @@ import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
+import io.mlog.storage.segment.HeldSegment;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
@@ -198,7 +199,11 @@ public final class LogRecovery {
         for (int i = 0; i < found.size(); i++) {
             SegmentFiles each = found.get(i);
             boolean whollyBelow = i + 1 < found.size() && found.get(i + 1).baseOffset() <= start;
-            if (each.baseOffset() < start && (whollyBelow || point.isEmptyThere())) {
+            if (whollyBelow && context.holds().getAsBoolean()) {
+                HeldSegment held = HeldSegment.read(context.store(), each);
+                each.moveOutOfLog(
+                        context.store(), held.file(context.directory(), HeldSegment.WAITING));
+            } else if (each.baseOffset() < start && (whollyBelow || point.isEmptyThere())) {
                 context.store().delete(each.renameAway(context.store()));
             } else {
                 kept.add(each);

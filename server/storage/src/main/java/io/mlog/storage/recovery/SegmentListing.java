@@ -1,6 +1,7 @@
 package io.mlog.storage.recovery;
 
 import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.segment.HeldSegment;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -98,10 +99,11 @@ final class SegmentListing {
         return new FirstSegmentMark(context, marked);
     }
 
-    private static boolean isLeftOver(Path file, Set<String> stems) {
+    private boolean isLeftOver(Path file, Set<String> stems) {
         String name = file.toString();
         if (name.endsWith(CheckedFile.TEMPORARY) || name.endsWith(SegmentFiles.DROPPED)) {
-            return true;
+            return HeldSegment.of(file, HeldSegment.WAITING).isEmpty()
+                    || !context.holds().getAsBoolean();
         }
         return isWithoutLog(file, SegmentFiles.INDEX, stems)
                 || isWithoutLog(file, SegmentFiles.TIME_INDEX, stems)

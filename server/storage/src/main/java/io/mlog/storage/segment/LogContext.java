@@ -8,6 +8,7 @@ import io.mlog.storage.file.SyncedMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * The directory of a log and the services shared by all logs of the data directory.
@@ -18,6 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param largeSegments true while logs must ignore segment limits below the defaults
  * @param moved to be run after the start or end of the log has moved
  * @param synced must be withdrawn while files are changed in other ways than by appending
+ * @param holds whether segments that leave the log's start are held instead of deleted; must not
+ *     block
  */
 public record LogContext(
         FileStore store,
@@ -31,7 +34,8 @@ public record LogContext(
         AtomicBoolean unsound,
         AtomicBoolean largeSegments,
         Runnable moved,
-        SyncedMark synced) {
+        SyncedMark synced,
+        BooleanSupplier holds) {
     /** Writes the present recovery points of all logs, durably. */
     @FunctionalInterface
     public interface RecoveryPointWriter {

@@ -599,6 +599,11 @@ public final class Segment {
         return times.oldestMs(file);
     }
 
+    /** Time from which the age of the newest record counts. */
+    public long newestMs() {
+        return times.newestMs(maxTimestamp);
+    }
+
     /**
      * Age of the newest record. A record from the future, written when this broker's clock was
      * ahead, is as old as the time since this was first asked.

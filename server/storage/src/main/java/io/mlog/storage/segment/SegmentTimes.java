@@ -87,12 +87,16 @@ final class SegmentTimes {
         return firstRecordMs < FIRST_CREDIBLE_MS ? appended : Math.min(firstRecordMs, appended);
     }
 
+    /** See {@link Segment#newestMs}. */
+    long newestMs(long maxTimestamp) {
+        return maxTimestamp < FIRST_CREDIBLE_MS
+                ? lastAppendMs
+                : Math.min(maxTimestamp, lastAppendMs);
+    }
+
     /** See {@link Segment#ageMs}. */
     long ageMs(long maxTimestamp, long nowMs, long uptimeMs) {
-        long newestMs =
-                maxTimestamp < FIRST_CREDIBLE_MS
-                        ? lastAppendMs
-                        : Math.min(maxTimestamp, lastAppendMs);
+        long newestMs = newestMs(maxTimestamp);
         if (maxTimestamp > lastAppendMs + CLOCK_SKEW_MS && maxTimestamp <= nowMs + CLOCK_SKEW_MS) {
             newestMs = maxTimestamp; // The time of the append may come from a slow clock.
         }

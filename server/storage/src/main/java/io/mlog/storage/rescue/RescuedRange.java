@@ -1,0 +1,32 @@
+package io.mlog.storage.rescue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Consecutive offsets that can come back.
+ *
+ * @param lastEpoch not below the leader epoch of any of their batches
+ */
+public record RescuedRange(long startOffset, long endOffset, int lastEpoch, long bytes) {
+    public static final RescuedRange NONE = new RescuedRange(0, 0, -1, 0);
+
+    /** Joins those of the ranges, which are in offset order, that touch or overlap. */
+    static List<RescuedRange> joined(List<RescuedRange> ranges) {
+        List<RescuedRange> joined = new ArrayList<>();
+        for (RescuedRange next : ranges) {
+            if (joined.isEmpty() || joined.getLast().endOffset < next.startOffset) {
+                joined.add(next);
+            } else {
+                RescuedRange last = joined.removeLast();
+                joined.add(
+                        new RescuedRange(
+                                last.startOffset,
+                                Math.max(last.endOffset, next.endOffset),
+                                Math.max(last.lastEpoch, next.lastEpoch),
+                                last.bytes + next.bytes));
+            }
+        }
+        return joined;
+    }
+}
