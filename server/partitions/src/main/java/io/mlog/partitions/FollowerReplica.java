@@ -342,6 +342,7 @@ final class FollowerReplica implements Role {
     private void append(ReplicaData data, CopiedRun run) {
         ByteBuffer good = data.records().duplicate().limit(run.end());
         try {
+            replica.log().rollForHold(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
             if (good.hasRemaining()) {
                 appendCopied(good);
             }
@@ -371,7 +372,7 @@ final class FollowerReplica implements Role {
     private void follow(long leadersStart, long leadersHighWatermark) {
         long logEnd = replica.log().logEndOffset();
         if (leadersStart > replica.log().logStartOffset()) {
-            replica.log().advanceLogStart(Math.min(leadersStart, logEnd));
+            advanceLogStart(Math.min(leadersStart, logEnd));
         }
         if (leadersStart > replica.log().durableLogStartOffset()) {
             takenLogStart = Math.min(leadersStart, logEnd);
@@ -381,6 +382,16 @@ final class FollowerReplica implements Role {
         replica.highWatermark().raise(replica.log().logStartOffset());
         boolean reached = leadersHighWatermark >= 0 && leadersHighWatermark <= logEnd;
         replica.publishToConsumers(reached || replica.everTold());
+    }
+
+    /** Records above the high watermark are held only if they came from the present leader. */
+    private void advanceLogStart(long offset) {
+        long committed = replica.highWatermark().value();
+        if (committed < offset && replica.log().epochForOffset(committed) != leaderEpoch()) {
+            replica.log().advanceLogStart(committed);
+            replica.log().held().excludeBelow(offset);
+        }
+        replica.log().advanceLogStart(offset);
     }
 
     // ---- cutting

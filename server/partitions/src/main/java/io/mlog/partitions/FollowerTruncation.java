@@ -2,7 +2,9 @@ package io.mlog.partitions;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.LinkView;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +78,38 @@ record FollowerTruncation(
         }
         if (remoteEnd != null) {
             remoteEnd.localOnly().saveMissing(replica);
+            holdBelow(replica.tiered().remote().start(), replica);
             replica.log().restartAt(offset, remoteEnd.lastEpoch(), remoteEnd.producers());
         } else if (restarts) {
+            holdBelow(offset, replica);
             replica.log().restartAt(offset);
         } else {
             replica.log().truncateTo(offset);
+        }
+    }
+
+    /**
+     * Lets the committed records below the leader's log start offset leave as if retention had
+     * removed them here. A restart would delete them although the retention can be undone.
+     */
+    private static void holdBelow(long leadersStart, ReplicaState replica) {
+        PartitionLog log = replica.log();
+        long committed = replica.readableEnd();
+        long start = Math.min(leadersStart, committed);
+        if (!log.held().isActive() || log.isDamaged() || start < log.logStartOffset()) {
+            return;
+        }
+        try {
+            if (start == committed) {
+                start = log.truncateTo(committed);
+                log.roll();
+            }
+            log.advanceLogStart(start);
+        } catch (MlogException failure) {
+            if (failure.code() != ErrorCode.DISK_FULL) {
+                throw failure;
+            }
+            // Only the restart can free space.
         }
     }
 }

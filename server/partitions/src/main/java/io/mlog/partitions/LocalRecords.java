@@ -74,6 +74,7 @@ public final class LocalRecords implements RecordService {
     private final UserParts fetchReserve = new UserParts();
     private volatile @Nullable ValidatedBatches validated;
     private volatile @Nullable RegistryWrites registry;
+    private volatile @Nullable RecordErasure erasure;
 
     /**
      * Serves {@code partitions}.
@@ -103,6 +104,11 @@ public final class LocalRecords implements RecordService {
     /** Sets what checks the records that clients write to the schema registry's topic. */
     public void authorizeBy(RegistryWrites writes) {
         registry = writes;
+    }
+
+    /** Sets what erases the kept records that a DeleteRecords request covers. */
+    public void eraseBy(RecordErasure kept) {
+        erasure = kept;
     }
 
     @Override
@@ -437,11 +443,32 @@ public final class LocalRecords implements RecordService {
                         () -> {
                             InternalTopics.refuse(
                                     name.topic(), "records cannot be deleted from it");
-                            return partition.tiered().isInUse()
-                                    ? deleteInBothLogs(partition, beforeOffset, timeoutMs)
-                                    : partition.writer().deleteBefore(beforeOffset, timeoutMs);
+                            return erase(partition, beforeOffset, timeoutMs);
                         })
                 .thenCompose(durable -> durable);
+    }
+
+    /**
+     * While replicas keep what leaves their logs, the metadata must first say that these records
+     * are not to be kept. The last step covers a hold that begins during the deletion.
+     */
+    private CompletableFuture<Long> erase(Partition partition, long beforeOffset, long timeoutMs) {
+        RecordErasure kept = erasure;
+        if (kept == null) {
+            return delete(partition, beforeOffset, timeoutMs);
+        }
+        long offset = partition.writer().deletable(beforeOffset);
+        return kept.eraseBelow(partition, offset)
+                .thenCompose(_ ->
+                        OffsetLookups.on(scans, () -> delete(partition, offset, timeoutMs)))
+                .thenCompose(durable -> durable)
+                .thenCompose(start -> kept.eraseBelow(partition, offset).thenApply(_ -> start));
+    }
+
+    private CompletableFuture<Long> delete(Partition partition, long offset, long timeoutMs) {
+        return partition.tiered().isInUse()
+                ? deleteInBothLogs(partition, offset, timeoutMs)
+                : partition.writer().deleteBefore(offset, timeoutMs);
     }
 
     /**

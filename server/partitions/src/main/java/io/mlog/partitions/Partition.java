@@ -403,7 +403,7 @@ public final class Partition implements FetchTarget {
     }
 
     /** Whether this broker leads. Any thread; takes no lock. */
-    boolean leadsNow() {
+    public boolean leadsNow() {
         return replica.role() instanceof LeaderReplica;
     }
 

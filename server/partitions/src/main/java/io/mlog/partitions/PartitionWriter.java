@@ -95,6 +95,16 @@ public final class PartitionWriter implements CoordinatorLog {
         return outcome;
     }
 
+    /** The offset that {@link #deleteBefore} would take for {@code offset}; throws as it does. */
+    long deletable(long offset) {
+        replica.lock();
+        try {
+            return replica.leaderForDeletion().deletable(offset);
+        } finally {
+            replica.unlock();
+        }
+    }
+
     /**
      * Raises the log start offset to {@code offset}, at most to the high watermark (-1: to the high
      * watermark). Completes with the new one when it is durable on all in-sync replicas.

@@ -87,6 +87,9 @@ final class Node implements AutoCloseable {
     /** How far the latest clock of another broker is ahead of this broker's clock. */
     long peerAheadMs;
 
+    /** Whether a shortened retention can be undone. */
+    boolean holds;
+
     int fetchable;
     long boot;
     Durability durability = Durability.GROUP;
@@ -119,7 +122,9 @@ final class Node implements AutoCloseable {
     private DataDirectory openDirectory() {
         try {
             Clock clock = Clock.fixed(time.instant(), ZoneOffset.UTC);
-            return DataDirectory.open(disk, Path.of("/data"), 0, clock, random);
+            DataDirectory opened = DataDirectory.open(disk, Path.of("/data"), 0, clock, random);
+            opened.holdSegmentsOf(_ -> holds);
+            return opened;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
