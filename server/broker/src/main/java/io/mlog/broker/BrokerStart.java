@@ -11,6 +11,9 @@ import io.mlog.broker.disk.LogMetrics;
 import io.mlog.broker.disk.MetadataFindings;
 import io.mlog.broker.disk.RecoveryProgress;
 import io.mlog.broker.disk.Repairs;
+import io.mlog.broker.disk.RescuedFiles;
+import io.mlog.broker.disk.RetentionFloors;
+import io.mlog.broker.disk.RetentionHolds;
 import io.mlog.broker.findings.FindingMetrics;
 import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.http.Readiness;
@@ -149,6 +152,8 @@ final class BrokerStart {
     /** The registry is created after the partitions. */
     private final CompletableFuture<LazyRegistry> registry = new CompletableFuture<>();
 
+    private final CompletableFuture<RetentionFloors> floors = new CompletableFuture<>();
+
     /**
      * The environment of a broker's start.
      *
@@ -267,9 +272,11 @@ final class BrokerStart {
         closing.onEnd(scans::shutdownNow);
         limitPartitions(broker, partitionMemory);
         closing.onEnd(() -> recovered.cancel(false));
+        RetentionHolds holds = new RetentionHolds(broker);
         Reconciler reconciler = recover(broker, member, features, recovery);
         recovered.complete(reconciler);
-        features.add(new KeptLogs(broker, reconciler));
+        KeptLogs deleted = features.add(new KeptLogs(broker, reconciler));
+        features.add(new RescuedFiles(broker, deleted, holds));
         afterRecovery(features, broker, member);
 
         // The stop runs these steps from the last to the first.
@@ -309,6 +316,7 @@ final class BrokerStart {
             Features features, FeatureContext broker, Member member, ProducerIds producerIds) {
         features.add(new Replication(broker, client, member.participation()::hint));
         features.add(member.participation());
+        floors.complete(features.add(new RetentionFloors(broker.log(), hosted, broker.timer())));
         features.add(new UpgradeHold(live, broker.log()::image));
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
@@ -324,7 +332,7 @@ final class BrokerStart {
     private static void afterRecovery(Features features, FeatureContext broker, Member member) {
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         var compaction = features.add(new LogCompaction(broker));
-        features.add(new LogMaintenance(broker, compaction));
+        features.add(new LogMaintenance(broker, compaction, features.service(RescuedFiles.class)));
         features.add(new JournalMaintenance(broker));
         features.add(new Repairs(broker));
         var disk = features.add(new DiskHealth(broker, features.service(Replication.class)));
@@ -423,6 +431,7 @@ final class BrokerStart {
         LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
         var _ = registry.thenAccept(records::validateBy);
         var _ = registry.thenAccept(records::authorizeBy);
+        var _ = floors.thenAccept(records::eraseBy);
         IsrMember self = member.registration().identity().asIsrMember();
         MetadataLog log = member.registration().log();
         MetadataTopics topics =

@@ -42,6 +42,12 @@ public final class KeptLogs implements Feature, KeptFiles {
         broker.timer().every(broker.workers().roundMs(MEASURE_MS), () -> measure(space));
     }
 
+    /** {@link RescuedFiles} offers these logs together with the other kinds. */
+    @Override
+    public List<Object> services() {
+        return List.of();
+    }
+
     private void measure(KeptSpace space) {
         try {
             if (space.isWorthMeasuring()) {

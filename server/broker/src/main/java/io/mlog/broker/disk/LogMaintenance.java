@@ -53,6 +53,7 @@ public final class LogMaintenance implements Feature {
     private final Thread thread;
     private final RestingLogs resting;
     private final SetAsideData setAside;
+    private final RetentionHolds holds;
     private final LossNotes losses;
     private int partialCheckpoints;
     private Iterator<Partition> scrubbed = List.<Partition>of().iterator();
@@ -60,7 +61,7 @@ public final class LogMaintenance implements Feature {
     private boolean closed; // guarded by this
 
     /** Starts the thread, and schedules the flushes of topics with {@code flush=os}. */
-    public LogMaintenance(FeatureContext broker, LogCompaction compactions) {
+    public LogMaintenance(FeatureContext broker, LogCompaction compactions, RescuedFiles rescued) {
         StorageConfig storage = broker.config().storage();
         this.directory = broker.directory();
         this.disk = new DiskWatch(directory, broker.flushes().writes(), broker.fatal());
@@ -68,7 +69,12 @@ public final class LogMaintenance implements Feature {
         this.resting = new RestingLogs(directory, hosted);
         this.setAside =
                 new SetAsideData(
-                        directory.files(), directory.root(), broker.config().node().nodeId());
+                        directory.files(),
+                        directory.root(),
+                        broker.config().node().nodeId(),
+                        rescued.setAside(),
+                        broker.log()::image);
+        this.holds = rescued.holds();
         this.losses = new LossNotes(directory, broker.config().node().nodeId());
         this.compactor = compactions.compactor();
         broker.timer()
@@ -95,6 +101,9 @@ public final class LogMaintenance implements Feature {
             }
             if (retention.take(now) || (look && diskFull)) {
                 clean();
+                holds.step(true);
+            } else if (look) {
+                holds.step(false);
             }
             if (compaction.take(now)) {
                 compactor.look();

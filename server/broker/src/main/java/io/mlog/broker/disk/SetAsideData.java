@@ -1,5 +1,7 @@
 package io.mlog.broker.disk;
 
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
 import io.mlog.services.FindingReport;
@@ -9,10 +11,14 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -34,16 +40,29 @@ final class SetAsideData {
     private static final int STEPS_BETWEEN_SCANS = 300;
     private static final int MAX_NAMED = 10;
 
+    /** Leaves room for a suffix in a topic name. */
+    private static final int MAX_STEM_CHARS = 230;
+
     private final FileStore files;
     private final Path root;
     private final String nodeId;
+    private final SetAsideTopics topics;
+    private final Supplier<MetadataImage> metadata;
     private final Deque<Path> unlisted = new ArrayDeque<>();
     private final Set<Path> found = new ConcurrentSkipListSet<>();
     private int stepsUntilScan;
     private String scanFailure = "";
     private volatile String whyIncomplete = "the first scan is still running";
+    private volatile List<String> undeletions = List.of();
 
-    SetAsideData(FileStore files, Path root, String nodeId) {
+    SetAsideData(
+            FileStore files,
+            Path root,
+            String nodeId,
+            SetAsideTopics topics,
+            Supplier<MetadataImage> metadata) {
+        this.topics = topics;
+        this.metadata = metadata;
         this.files = files;
         this.root = root;
         this.nodeId = nodeId;
@@ -60,9 +79,40 @@ final class SetAsideData {
         for (int i = 0; i < DIRECTORIES_PER_STEP && !unlisted.isEmpty(); i++) {
             list(unlisted.remove());
         }
+        undeletions = undeletions();
         if (unlisted.isEmpty()) {
             whyIncomplete = scanFailure;
         }
+    }
+
+    /** The commands that bring back the first locations, under names that are free. */
+    private List<String> undeletions() {
+        MetadataImage image = metadata.get();
+        if (found.isEmpty() || image.level() < MetadataLevel.KEPT_TOPICS) {
+            return List.of();
+        }
+        Set<SetAsideTopics.Entry> entries = new LinkedHashSet<>();
+        try {
+            for (Path path : found.stream().limit(MAX_NAMED).toList()) {
+                entries.addAll(topics.entriesIn(root.resolve(root.relativize(path).getName(0))));
+            }
+        } catch (IOException failure) {
+            scanFailure = failure.toString();
+        }
+        Set<String> taken = new HashSet<>();
+        List<String> commands = new ArrayList<>();
+        for (SetAsideTopics.Entry entry : entries) {
+            String stem = entry.topic().replaceFirst("^_+", "");
+            stem = stem.substring(0, Math.min(stem.length(), MAX_STEM_CHARS)) + "-undeleted";
+            String name = stem;
+            for (int n = 2; image.topic(name).isPresent() || !taken.add(name); n++) {
+                name = stem + "-" + n;
+            }
+            commands.add(
+                    "mlog topic undelete %s --id=%s --as %s"
+                            .formatted(entry.topic(), entry.id(), name));
+        }
+        return List.copyOf(commands);
     }
 
     void report(FindingReport report) {
@@ -73,14 +123,20 @@ final class SetAsideData {
                             .formatted(nodeId, reason));
         }
         List<Path> paths = List.copyOf(found);
+        List<String> commands = undeletions;
         if (!paths.isEmpty()) {
             report.broker(
                     FindingReport.Level.WARNING,
                     FindingCause.DATA_SET_ASIDE,
-                    "%s keeps data that it does not serve in %s. It may be the only copy of some records, which mlog dump can read. To keep %s and end this finding, run on that machine: mv -n %s \"$(mktemp -d %s)\"."
+                    "%s keeps data that it does not serve in %s. It may be the only copy of some records, which mlog dump can read. %sTo keep %s outside the broker and end this finding, run on that machine: mv -n %s \"$(mktemp -d %s)\"."
                             .formatted(
                                     nodeId,
                                     Plural.of(paths.size(), "location"),
+                                    commands.isEmpty()
+                                            ? ""
+                                            : "To bring records back as a new topic, run "
+                                                    + String.join("; ", commands)
+                                                    + ". ",
                                     paths.size() > MAX_NAMED ? "the first " + MAX_NAMED : "it",
                                     paths.stream()
                                             .limit(MAX_NAMED)
@@ -92,6 +148,9 @@ final class SetAsideData {
 
     private void list(Path directory) {
         try {
+            if (directory.equals(root)) {
+                found.addAll(topics.orphanDirectories());
+            }
             for (Path path :
                     files.isDirectory(directory) ? files.list(directory) : List.<Path>of()) {
                 String name = String.valueOf(path.getFileName());

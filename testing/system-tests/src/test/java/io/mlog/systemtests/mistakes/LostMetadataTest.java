@@ -75,7 +75,7 @@ class LostMetadataTest {
             assertThat(why.await("RECORDS_LOST").sentence())
                     .contains("overruled", "missing topics: orders");
             assertThat(why.await("DATA_SET_ASIDE").sentence())
-                    .contains("orders-0.unknown.", "raft.overruled.")
+                    .contains("orders-0.unknown.", "raft.overruled.", "mlog topic undelete orders")
                     .doesNotContain("rm ");
         }
     }

@@ -176,7 +176,9 @@ abstract class SettingsMistakes {
             assertThat(kept.sentence()).contains("orders-0.unknown.");
             assertThat(broker.dataDir())
                     .isDirectoryRecursivelyContaining("glob:**/orders-0.unknown.*/*.log");
-            assertThat(kept.sentence()).doesNotContain("rm ");
+            assertThat(kept.sentence())
+                    .containsSubsequence("mlog topic undelete orders --id=", "mv ")
+                    .doesNotContain("rm ");
             why.run(kept, "mv ").ok();
             why.awaitNo("DATA_SET_ASIDE");
             broker.stop();

@@ -1,0 +1,146 @@
+package io.mlog.broker.disk;
+
+import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.FeatureContext;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.services.Feature;
+import io.mlog.services.KeptFiles;
+import io.mlog.services.Workers.OnFailure;
+import io.mlog.storage.file.DescriptorWait;
+import io.mlog.storage.file.FileFailure;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The broker's {@link KeptFiles}: adds the segments of retention entries, and the data that was set
+ * aside, to the logs of deleted topics. Any thread.
+ */
+public final class RescuedFiles implements Feature, KeptFiles {
+    private static final int MAX_WAITING = 100;
+
+    private final KeptFiles deleted;
+    private final Supplier<MetadataImage> metadata;
+    private final RetentionHolds holds;
+    private final SetAsideTopics setAside;
+    private final Executor shortReads;
+
+    /** For the work that reads or copies whole logs. */
+    private final Executor longReads;
+
+    /**
+     * Starts no thread yet.
+     *
+     * @param deleted the logs of deleted topics. It is called first, because it waits until the
+     *     broker has acted on its metadata.
+     */
+    public RescuedFiles(FeatureContext broker, KeptFiles deleted, RetentionHolds holds) {
+        this.deleted = deleted;
+        this.metadata = broker.log()::image;
+        this.holds = holds;
+        this.setAside = new SetAsideTopics(broker.self().brokerId(), broker.directory(), metadata);
+        this.shortReads = broker.scans();
+        this.longReads = broker.workers().bounded("mlog-undelete", 1, MAX_WAITING, OnFailure.LOG);
+    }
+
+    RetentionHolds holds() {
+        return holds;
+    }
+
+    SetAsideTopics setAside() {
+        return setAside;
+    }
+
+    @Override
+    public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
+        return deleted.list(ids)
+                .thenCompose(found ->
+                        held(ids)
+                                .thenCombine(
+                                        setAside(ids),
+                                        (held, aside) ->
+                                                Stream.of(found, held, aside)
+                                                        .flatMap(List::stream)
+                                                        .toList()));
+    }
+
+    private CompletableFuture<List<KeptReplica>> held(Set<TopicId> ids) {
+        Set<TopicId> entries = new HashSet<>(metadata.get().kept().retentions().values());
+        if (!ids.isEmpty()) {
+            entries.retainAll(ids);
+        }
+        return entries.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : on(shortReads, () -> holds.list(entries));
+    }
+
+    private CompletableFuture<List<KeptReplica>> setAside(Set<TopicId> ids) {
+        MetadataImage image = metadata.get();
+        return !ids.isEmpty() && ids.stream().allMatch(id -> SetAsideTopics.isKnown(image, id))
+                ? CompletableFuture.completedFuture(List.of())
+                : on(longReads, () -> setAside.list(ids));
+    }
+
+    @Override
+    public CompletableFuture<Void> prepare(TopicId id) {
+        return deleted.prepare(id)
+                .thenCompose(_ -> {
+                    MetadataImage image = metadata.get();
+                    KeptTopic entry = image.kept().topics().get(id);
+                    if (entry != null && entry.cause() instanceof KeptTopic.Retention) {
+                        return run(() -> holds.prepare(entry));
+                    }
+                    return SetAsideTopics.isKnown(image, id)
+                            ? CompletableFuture.completedFuture(null)
+                            : run(() -> setAside.prepare(id));
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> discard(TopicId id) {
+        return deleted.discard(id).thenCompose(_ -> run(() -> setAside.discard(id)));
+    }
+
+    private CompletableFuture<Void> run(DescriptorWait.Action<IOException> work) {
+        return on(
+                        longReads,
+                        () -> {
+                            work.run();
+                            return work;
+                        })
+                .thenAccept(_ -> {});
+    }
+
+    private static <T> CompletableFuture<T> on(
+            Executor executor, DescriptorWait.Call<T, IOException> work) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return work.run();
+                        } catch (IOException failure) {
+                            throw new MlogException(
+                                    ErrorCode.STORAGE_ERROR,
+                                    "kept records cannot be read or changed: "
+                                            + FileFailure.reason(failure));
+                        }
+                    },
+                    executor);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "too many requests are waiting for the disk; retry later"));
+        }
+    }
+}

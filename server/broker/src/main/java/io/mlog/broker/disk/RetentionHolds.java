@@ -1,0 +1,230 @@
+package io.mlog.broker.disk;
+
+import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.kept.ReturnPlan;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.features.FeatureContext;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.file.NoSpaceException;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.rescue.HeldLog;
+import io.mlog.storage.rescue.RescuedRange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the segments that a shortened retention removes from this broker's logs, in the kept
+ * directories of the retention entries. The logs ask the newest metadata whether to hold a segment.
+ * That is never older than their configs, so no segment is deleted between the two changes.
+ *
+ * <p>Any thread that may block. The lock orders the changes of the directories.
+ */
+public final class RetentionHolds {
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionHolds.class);
+
+    private final int brokerId;
+    private final DataDirectory directory;
+    private final HostedPartitions hosted;
+    private final Supplier<MetadataImage> metadata;
+    private final LongSupplier deletionMs;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** The entries as they were when their directories were last trimmed. Guarded by the lock. */
+    private Map<TopicId, KeptTopic.Cause> trimmed = Map.of();
+
+    private String lastFailure = ""; // guarded by the lock
+
+    /** Must be created before any log is opened. */
+    public RetentionHolds(FeatureContext broker) {
+        this.brokerId = broker.self().brokerId();
+        this.directory = broker.directory();
+        this.hosted = broker.hosted();
+        this.metadata = broker.log()::image;
+        this.deletionMs = () -> broker.clock().limit(broker.clock().millis());
+        directory.holdSegmentsOf(id -> holds(metadata.get(), id));
+    }
+
+    /** A linked copy applies no retention. It loses only what its source has deleted. */
+    private static boolean holds(MetadataImage image, TopicId topic) {
+        return image.kept().retentionOf(topic).isPresent()
+                && !image.links().view(topic, 0).isCopy();
+    }
+
+    /**
+     * Collects the segments that have left the logs. Does nothing during a {@link #prepare}.
+     *
+     * @param expire whether to apply the former retention to all directories. That also happens
+     *     whenever an entry has changed, so that erased records go at once.
+     */
+    void step(boolean expire) {
+        MetadataImage image = metadata.get();
+        if (image.kept().retentions().isEmpty() || !lock.tryLock()) {
+            return;
+        }
+        try {
+            Map<TopicId, KeptTopic.Cause> causes = new HashMap<>();
+            for (TopicId id : image.kept().retentions().values()) {
+                KeptTopic entry = image.kept().topic(id).orElseThrow();
+                causes.put(id, entry.cause());
+                collect(image, entry);
+            }
+            if (expire || !causes.equals(trimmed)) {
+                for (TopicIdPartition each : directory.kept().list()) {
+                    if (causes.containsKey(each.topicId())) {
+                        settle(each, List.of());
+                    }
+                }
+                trimmed = causes;
+            }
+            lastFailure = "";
+        } catch (IOException failure) {
+            if (!failure.toString().equals(lastFailure)) {
+                lastFailure = failure.toString();
+                LOG.error("cannot keep segments for an undeletion (will retry): {}", lastFailure);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** What this broker has of these retention entries. Reads no batch. */
+    List<KeptReplica> list(Collection<TopicId> ids) throws IOException {
+        step(false);
+        MetadataImage image = metadata.get();
+        List<KeptReplica> found = new ArrayList<>();
+        for (TopicIdPartition each : directory.kept().list()) {
+            KeptTopic entry = image.kept().topics().get(each.topicId());
+            if (ids.contains(each.topicId())
+                    && entry != null
+                    && entry.cause() instanceof KeptTopic.Retention retention) {
+                HeldLog log = log(entry, each.partition());
+                long floor = retention.floor(each.partition());
+                for (RescuedRange range : directory.kept().exclusively(() -> log.ranges(floor))) {
+                    found.add(
+                            new KeptReplica(
+                                    brokerId,
+                                    entry.id(),
+                                    entry.name(),
+                                    each.partition(),
+                                    KeptReplica.Kind.RETENTION,
+                                    range.startOffset(),
+                                    range.endOffset(),
+                                    range.endOffset(),
+                                    true,
+                                    range.lastEpoch(),
+                                    range.bytes()));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Makes each directory of the entry a complete log. Reads all batch headers. */
+    void prepare(KeptTopic entry) throws IOException {
+        lock.lock();
+        try {
+            collect(metadata.get(), entry);
+            for (TopicIdPartition each : directory.kept().list()) {
+                if (each.topicId().equals(entry.id())) {
+                    settle(each, List.of());
+                    prepare(entry, each);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void prepare(KeptTopic entry, TopicIdPartition target) throws IOException {
+        HeldLog log = log(entry, target.partition());
+        long first =
+                ReturnPlan.firstUsable(
+                        log.ranges(0).stream()
+                                .map(it -> new ReturnPlan.Range(it.startOffset(), it.endOffset()))
+                                .toList(),
+                        entry.remote().getOrDefault(target.partition(), RemoteLog.NONE));
+        directory.kept().update(target, state -> state.startingAt(first));
+        Partition live = live(entry, target.partition());
+        log.complete((producers, offset) ->
+                live == null
+                        ? List.of()
+                        : live.log().firstMarkers(producers, offset, live.highWatermark()));
+    }
+
+    private void collect(MetadataImage image, KeptTopic entry) throws IOException {
+        TopicImage source = image.topic(entry.source()).orElse(null);
+        for (int i = 0; source != null && i < source.partitions().size(); i++) {
+            Partition live = live(entry, i);
+            if (live != null) {
+                TopicIdPartition target = new TopicIdPartition(entry.id(), i);
+                live.log().held().handOver(waiting -> settle(target, waiting));
+            }
+        }
+    }
+
+    /** The entry is read again under the monitor, which an undeletion and a discard also take. */
+    private void settle(TopicIdPartition target, List<Path> waiting) throws IOException {
+        try {
+            directory
+                    .kept()
+                    .exclusively(() -> {
+                        KeptTopic entry = metadata.get().kept().topics().get(target.topicId());
+                        if (entry != null && entry.cause() instanceof KeptTopic.Retention cause) {
+                            int index = target.partition();
+                            log(entry, index)
+                                    .collect(waiting, limits(cause, index, live(entry, index)));
+                        }
+                        return target;
+                    });
+        } catch (NoSpaceException full) {
+            LOG.warn(
+                    "the disk is full, so these segments cannot be kept for an undeletion: {}",
+                    waiting);
+        }
+        for (Path file : waiting) {
+            directory.files().delete(file);
+        }
+    }
+
+    private HeldLog.Limits limits(KeptTopic.Retention cause, int index, @Nullable Partition live) {
+        RetentionPolicy former = cause.former();
+        return new HeldLog.Limits(
+                cause.floor(index),
+                former.ms() < 0 ? Long.MIN_VALUE : deletionMs.getAsLong() - former.ms(),
+                former.bytes() < 0
+                        ? Long.MAX_VALUE
+                        : former.bytes() - (live == null ? 0 : live.log().sizeBytes()));
+    }
+
+    private @Nullable Partition live(KeptTopic entry, int index) {
+        String name =
+                metadata.get().topic(entry.source()).map(TopicImage::name).orElse(entry.name());
+        Partition partition = hosted.find(new TopicPartition(name, index));
+        return partition != null && partition.topicId().equals(entry.source()) ? partition : null;
+    }
+
+    private HeldLog log(KeptTopic entry, int index) {
+        return new HeldLog(
+                directory, new PartitionName(new TopicPartition(entry.name(), index), entry.id()));
+    }
+}
