@@ -94,6 +94,9 @@ final class Undeletion {
         String name = name(entry);
         Optional<KeptTopic> kept = image.kept().topic(entry.id());
         ReturnPlan plan = ReturnPlan.of(kept.orElse(null), logsOf(entry.id()), unreachable);
+        if (plan.partitions().isEmpty()) {
+            throw nothingKept();
+        }
         List<String> warnings = ReturnText.warnings(image, entry.cause(), kept, plan);
         MetadataCommand command =
                 new MetadataCommand.ChangeKept(

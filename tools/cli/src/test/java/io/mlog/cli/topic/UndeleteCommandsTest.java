@@ -42,10 +42,24 @@ final class UndeleteCommandsTest {
     @BeforeAll
     @Timeout(120)
     static void start() throws IOException {
+        // The directories of another cluster become data that the broker sets aside.
+        connect("other");
+        create("found", "first");
+        create("stray", "first");
+        stop();
+        connect("data");
+        stop();
+        for (String partition : List.of("found-0", "stray-0")) {
+            Files.move(dir.resolve("other/" + partition), dir.resolve("data/" + partition));
+        }
+        connect("data");
+    }
+
+    private static void connect(String directory) throws IOException {
         broker =
                 BrokerServer.start(
                         BrokerConfig.ofFlags(
-                                "--data-dir=" + dir.resolve("data"),
+                                "--data-dir=" + dir.resolve(directory),
                                 "--bind-addr=127.0.0.1:0",
                                 "--raft-addr=127.0.0.1:0",
                                 "--rpc-port=0"));
@@ -152,6 +166,31 @@ final class UndeleteCommandsTest {
 
         assertThat(ids("halfway")).isEmpty();
         run(0, "topic delete halfway --permanently --yes --if-exists");
+    }
+
+    @Test
+    void setAsideDataComesBackAfterAWarning() {
+        assertThat(run(0, "topic deleted found").out())
+                .contains("unknown-directory", "never expires");
+        assertThat(run(1, "topic undelete found").err()).contains("never have been committed");
+
+        assertThat(run(0, "topic undelete found --yes").out()).isEqualTo("undeleted found\n");
+
+        assertThat(firstValue("found")).isEqualTo("first");
+    }
+
+    @Test
+    void setAsideDataIsDiscardedOnlyOnRequest() {
+        create("plain", "first");
+        admin.deleteTopic("plain");
+
+        assertThat(run(0, "topic discard --all --yes").err()).contains("add --set-aside");
+        run(1, "topic discard stray --yes");
+        assertThat(ids("plain")).isEmpty();
+        assertThat(ids("stray")).hasSize(1);
+
+        assertThat(run(0, "topic discard stray --set-aside --yes").err()).contains("only copy");
+        assertThat(ids("stray")).isEmpty();
     }
 
     @Test
