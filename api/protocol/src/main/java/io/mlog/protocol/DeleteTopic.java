@@ -1,6 +1,6 @@
 package io.mlog.protocol;
 
-/** Permanently deletes a topic with all its records. */
+/** Deletes a topic with all its records. UndeleteTopic can undo that for a limited time. */
 public final class DeleteTopic {
     private DeleteTopic() {}
 
