@@ -82,7 +82,7 @@ final class ProducerAdmission {
                         producerId, epoch, sequence, BatchHeader.recordCount(batch, at), nowMs);
         Undeletion undeletion = replica.undeletion();
         if (undeletion != null) {
-            judged = undeletion.review(replica, batch, at, judged);
+            judged = undeletion.review(replica, lateStarts, batch, at, judged);
         }
         AppendOutcome known = outcome(SharedProducerIds.review(replica, batch, at, judged));
         if (known != null) {

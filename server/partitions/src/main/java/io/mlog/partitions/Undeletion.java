@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.producer.LateStarts;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SequenceOutcome;
 import io.mlog.model.ErrorCode;
@@ -34,7 +35,12 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
      * repeats it. Clients count sequences by topic name, and may start again at 0 after a deletion.
      * Such a batch would be acknowledged as a duplicate, and lost. Called with the partition's lock.
      */
-    SequenceOutcome review(ReplicaState replica, ByteBuffer batch, int at, SequenceOutcome judged) {
+    SequenceOutcome review(
+            ReplicaState replica,
+            LateStarts lateStarts,
+            ByteBuffer batch,
+            int at,
+            SequenceOutcome judged) {
         ProducerStates producers = replica.producers();
         long producerId = BatchHeader.producerId(batch, at);
         if (!producers.isIdleFrom(producerId, endOffset(replica.log()))) {
@@ -55,8 +61,15 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
         if (applies) {
             return judged;
         }
-        producers.forget(producerId);
-        return new SequenceOutcome.Accept();
+        // The batch may only have overtaken a rejected one, so the producer first sends its oldest.
+        SequenceOutcome start =
+                renamed
+                        ? new SequenceOutcome.Accept()
+                        : lateStarts.check(producerId, BatchHeader.baseSequence(batch, at));
+        if (start instanceof SequenceOutcome.Accept) {
+            producers.forget(producerId);
+        }
+        return start;
     }
 
     /** Saves earlier records that a follower is about to truncate, if they may be committed. */

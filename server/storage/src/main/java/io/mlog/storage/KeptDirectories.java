@@ -161,12 +161,13 @@ public final class KeptDirectories {
         return directories.setAside(path(partition));
     }
 
-    /** Renames the directory of a closed log. An earlier kept directory is set aside. */
+    /** Renames the directory of a closed log. Earlier kept records are set aside. */
     synchronized void moveIn(FoundPartition closed) throws IOException {
         TopicIdPartition partition = idOf(closed.name());
-        if (has(partition)) {
+        if (has(partition) && sizeBytes(partition) > 0) {
             setAside(partition);
         }
+        store.deleteTree(path(partition));
         store.rename(closed.directory(), path(partition));
     }
 

@@ -21,7 +21,7 @@ import java.util.List;
 /**
  * The offsets that a kept directory would have as a log.
  *
- * @param committedOffset the saved high watermark, within the log
+ * @param committedOffset the saved high watermark; above the end if the disk has lost records
  * @param lastEpoch the leader epoch of the last record; -1 if it is not known
  */
 public record KeptLog(
@@ -35,7 +35,7 @@ public record KeptLog(
         if (segments.isEmpty()) {
             return new KeptLog(state, 0, 0, 0, -1);
         }
-        LogPosition point = recoveryPoint(state, segments);
+        LogPosition point = within(store, recoveryPoint(state, segments), segments);
         long end = point.offset();
         int lastEpoch = savedEpochs(store, directory).epochAt(end - 1);
         for (SegmentFiles each : segments) {
@@ -60,7 +60,21 @@ public record KeptLog(
         }
         long start = Math.min(end, startOffset(state, segments));
         return new KeptLog(
-                state, start, end, Math.clamp(state.committedOffset(), start, end), lastEpoch);
+                state, start, end, Math.max(state.committedOffset(), start), lastEpoch);
+    }
+
+    /** The point, or the start of the last segment before it if the files do not reach it. */
+    private static LogPosition within(
+            FileStore store, LogPosition point, List<SegmentFiles> segments) throws IOException {
+        SegmentFiles last = segments.getFirst();
+        for (SegmentFiles each : segments) {
+            last = each.baseOffset() <= point.segmentBase() ? each : last;
+        }
+        try (StoreFile file = store.open(last.log(), FileStore.Open.READ)) {
+            return last.baseOffset() == point.segmentBase() && file.size() >= point.position()
+                    ? point
+                    : new LogPosition(last.baseOffset(), 0, last.baseOffset());
+        }
     }
 
     /** The first segments may have been deleted after the state was saved. */

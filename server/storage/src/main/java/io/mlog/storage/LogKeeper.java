@@ -143,6 +143,7 @@ public final class LogKeeper {
             if (store.exists(partition.directory())) {
                 directories.deleteMarked(directories.markDeleted(partition.directory()));
             }
+            directories.syncRoot();
         });
         replay.forget(partition.name());
         finished(partition.name());

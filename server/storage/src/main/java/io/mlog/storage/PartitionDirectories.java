@@ -331,6 +331,7 @@ public final class PartitionDirectories {
                     && SET_ASIDE.matcher(path.toString()).matches()
                     && hasId(path, discarded)) {
                 deleteMarked(markDeleted(path));
+                syncRoot();
             }
         }
     }

@@ -480,6 +480,10 @@ final class BrokerLife {
         return readAnotherClock;
     }
 
+    DataDirectory directory() {
+        return directory;
+    }
+
     long bootEpoch() {
         return self.bootEpoch();
     }
@@ -506,6 +510,12 @@ final class BrokerLife {
 
     /** The hosted partition, null while it is not open. */
     @Nullable Partition partition(int index) {
+        if (machines.deletesTopic()) {
+            return hosted.all().stream()
+                    .filter(each -> each.name().partition() == index)
+                    .findFirst()
+                    .orElse(null);
+        }
         Partition known = partitions[index];
         if (known == null || machines.settings().balances()) {
             known = hosted.find(machines.settings().partition(index));

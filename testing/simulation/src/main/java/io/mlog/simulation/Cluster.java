@@ -31,6 +31,10 @@ final class Cluster {
     private final Clients clients;
 
     Cluster(Settings settings, SplittableRandom random, Trace trace) {
+        this(settings, random, trace, false);
+    }
+
+    Cluster(Settings settings, SplittableRandom random, Trace trace, boolean deletesTopic) {
         scheduler = new Scheduler(trace);
         SplittableRandom ways = random.split();
         Network network = new Network(scheduler, ways, settings.brokers());
@@ -51,6 +55,7 @@ final class Cluster {
                         settings,
                         new Proposals(),
                         store,
+                        deletesTopic,
                         new ArrayList<>());
         for (int id = 1; id <= settings.brokers(); id++) {
             machines.all().add(new SimulatedBroker(id, machines, random.split()));

@@ -74,7 +74,9 @@ final class Counts {
         TIERED_TOPICS_DELETED,
         HOLES_COPIED,
         CUTOVERS,
-        FAILOVERS
+        FAILOVERS,
+        UNDELETIONS,
+        UNCOMMITTED_RECORDS_NOT_UNDELETED
     }
 
     private final Map<Kind, Long> numbers = new EnumMap<>(Kind.class);

@@ -44,6 +44,23 @@ final class Faults {
         }
     }
 
+    /** A broker or the controller fails within the time in which brokers act on a change. */
+    void strikeSoon() {
+        after(
+                random.nextInt(8_000),
+                "fault",
+                () -> {
+                    if (over) {
+                        return;
+                    }
+                    if (random.nextInt(4) == 0) {
+                        machines.quorum().moveLeader(any().id());
+                    } else {
+                        crash();
+                    }
+                });
+    }
+
     private void moveOneLeadership() {
         int partition = random.nextInt(machines.settings().partitions());
         int first = any().id();

@@ -34,7 +34,8 @@ import java.util.Set;
  *       after restarts, elections and changes of the set.
  * </ol>
  *
- * <p>{@link TierInvariants} adds those of tiered storage, and {@link SimulatedLink} those of links.
+ * <p>{@link TierInvariants} adds those of tiered storage, {@link SimulatedLink} those of links, and
+ * {@link MistakenDeletions} those of undeletions.
  */
 final class Invariants {
     private final Machines machines;
@@ -95,9 +96,9 @@ final class Invariants {
 
     private void decided(MetadataImage image) {
         List<PartitionImage> present = new ArrayList<>();
-        for (String name : List.of(Settings.TOPIC, InternalTopics.TRANSACTION_STATE)) {
-            image.topic(name).ifPresent(topic -> present.addAll(topic.partitions()));
-        }
+        image.topic(Settings.TOPIC_ID).ifPresent(topic -> present.addAll(topic.partitions()));
+        image.topic(InternalTopics.TRANSACTION_STATE)
+                .ifPresent(topic -> present.addAll(topic.partitions()));
         for (int i = 0; i < Math.min(present.size(), decided.size()); i++) {
             PartitionImage before = decided.get(i);
             PartitionImage after = present.get(i);

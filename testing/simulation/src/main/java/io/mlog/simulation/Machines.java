@@ -9,6 +9,7 @@ import java.util.List;
 /**
  * The machines of a cluster, with the parts that connect them.
  *
+ * @param deletesTopic whether the run has {@link MistakenDeletions}
  * @param all brokers, the one with id 1 first
  */
 record Machines(
@@ -19,6 +20,7 @@ record Machines(
         Settings settings,
         Proposals proposals,
         SimulatedStore store,
+        boolean deletesTopic,
         List<SimulatedBroker> all) {
     SimulatedBroker broker(int id) {
         return all.get(id - 1);

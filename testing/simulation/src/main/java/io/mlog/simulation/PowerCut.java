@@ -26,7 +26,7 @@ final class PowerCut {
     /** Cuts the power; returns how many disks have lost flushed data. */
     int strike() {
         boolean safe = machines.settings().flushes();
-        List<Integer> whole = safe ? whole() : List.of();
+        List<Integer> whole = safe && !machines.deletesTopic() ? whole() : List.of();
         int kept = whole.isEmpty() ? 0 : whole.get(random.nextInt(whole.size()));
         int losses = 0;
         machines.quorum().forgetCommands();

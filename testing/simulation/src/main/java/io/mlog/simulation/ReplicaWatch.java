@@ -57,6 +57,7 @@ final class ReplicaWatch {
         if (present != watched) {
             opened(present, broker.running().name());
         }
+        broker.mayClose(index);
         boolean wasDamaged = damaged;
         damaged = present.log().isDamaged();
         if (present.log().logEndOffset() < highWatermark

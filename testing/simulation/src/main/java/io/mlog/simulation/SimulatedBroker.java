@@ -129,9 +129,19 @@ final class SimulatedBroker {
         return known >= 0 ? known : safeOffsets[partition];
     }
 
-    /** End of the durable records of a partition at the end of the last process. */
+    /**
+     * End of the durable records of a partition at the end of the last process. An undeletion
+     * truncates the former leader, whose records can meanwhile be committed by other replicas.
+     */
     long safeOffsetOfLastLife(int partition) {
-        return safeOffsets[partition];
+        return machines.deletesTopic() ? 0 : safeOffsets[partition];
+    }
+
+    /** A deletion closes a log while the process lives. */
+    void mayClose(int partition) {
+        if (machines.deletesTopic()) {
+            safeOffsets[partition] = safeOffset(partition);
+        }
     }
 
     /** Whether the log has the leader epoch of its last offset, or had it when it was last open. */

@@ -13,12 +13,14 @@ import java.util.random.RandomGenerator;
  * seed gives the same run. Negative seeds have transactions. Seeds at least {@link
  * #FIRST_BALANCING_SEED} away from 0 have more brokers than replicas, and the balancer. Adding
  * {@link #FIRST_TIERING_SEED} to that distance adds a remote store. Seeds from {@link
- * #FIRST_LINK_SEED} on have a cluster link, and none of these features.
+ * #FIRST_LINK_SEED} on have a cluster link, and none of these features. Seeds from {@link
+ * #FIRST_UNDELETION_SEED} on delete and undelete the topic instead.
  */
 public final class Simulation {
     static final long FIRST_BALANCING_SEED = 1L << 50;
     static final long FIRST_TIERING_SEED = 1L << 52;
     static final long FIRST_LINK_SEED = 1L << 54;
+    static final long FIRST_UNDELETION_SEED = 1L << 56;
 
     private static final long SETTLE_MS = 60_000;
     private static final int PRODUCERS = 2;
@@ -72,11 +74,11 @@ public final class Simulation {
     private Simulation(long seed, int leastEvents, boolean keepsTrace) {
         SplittableRandom random = new SplittableRandom(seed);
         this.seed = seed;
-        boolean links = seed >= FIRST_LINK_SEED;
-        boolean tiers = !links && Math.abs(seed) >= FIRST_TIERING_SEED;
-        boolean balances = !links && Math.abs(seed) % FIRST_TIERING_SEED >= FIRST_BALANCING_SEED;
+        boolean special = seed >= FIRST_LINK_SEED;
+        boolean tiers = !special && Math.abs(seed) >= FIRST_TIERING_SEED;
+        boolean balances = !special && Math.abs(seed) % FIRST_TIERING_SEED >= FIRST_BALANCING_SEED;
         this.leastEvents =
-                seed < 0 || balances || tiers || links ? LONGER * leastEvents : leastEvents;
+                seed < 0 || balances || tiers || special ? LONGER * leastEvents : leastEvents;
         this.trace = new Trace(keepsTrace);
         Settings chosen = Settings.chosenBy(random);
         if (balances) {
@@ -89,14 +91,14 @@ public final class Simulation {
             chosen = chosen.withTiers(seed % STEPPING_EVERY == 3 ? tier.withClockSteps() : tier);
         }
         this.settings = seed < 0 ? chosen.withCoordinators(1 + random.nextInt(2)) : chosen;
-        this.cluster = new Cluster(settings, random, trace);
+        this.cluster = new Cluster(settings, random, trace, seed >= FIRST_UNDELETION_SEED);
         this.faults =
                 new Faults(
                         cluster.machines(),
                         cluster.invariants(),
                         cluster.counts(),
                         random.split(),
-                        links || settings.hasLongOperations());
+                        special || settings.hasLongOperations());
         this.balancing =
                 balances
                         ? Optional.of(
@@ -148,6 +150,10 @@ public final class Simulation {
 
     private void runAll() {
         trace.note(() -> "seed " + seed + ": " + settings);
+        if (seed >= FIRST_UNDELETION_SEED) {
+            runUndeletions();
+            return;
+        }
         if (seed >= FIRST_LINK_SEED) {
             runLinked();
             return;
@@ -156,7 +162,7 @@ public final class Simulation {
         if (settings.hasTransactions()) {
             beginTransactions();
         } else {
-            beginClients();
+            beginClients(settings.isIdempotent());
         }
         Optional<Corruptions> corruptions =
                 seed > 0 && seed < FIRST_BALANCING_SEED && seed % CORRUPTING_EVERY == 3
@@ -219,6 +225,26 @@ public final class Simulation {
         link.checkAtRest();
     }
 
+    /** A topic forgets its producers under another name, so those runs have no idempotent ones. */
+    private void runUndeletions() {
+        boolean renames = seed % 2 == 1;
+        cluster.start();
+        MistakenDeletions deletions =
+                new MistakenDeletions(cluster, faults, new SplittableRandom(seed), renames);
+        beginClients(!renames);
+        deletions.begin();
+        faults.begin();
+        for (int event = 0; event < leastEvents; event++) {
+            cluster.step();
+            faults.betweenSteps();
+        }
+        faults.end();
+        deletions.end();
+        cluster.until("heals", SETTLE_MS, () -> deletions.isDone() && isHealed());
+        cluster.invariants().checkAtRest();
+        deletions.checkAtRest();
+    }
+
     private void checkTier() {
         TierAtRest rest = new TierAtRest(cluster);
         RandomGenerator random = cluster.clients().random();
@@ -255,16 +281,14 @@ public final class Simulation {
         }
     }
 
-    private void beginClients() {
+    private void beginClients(boolean idempotent) {
         for (int partition = 0; partition < settings.partitions(); partition++) {
             for (int i = 1; i <= PRODUCERS; i++) {
                 VirtualProducer producer =
                         new VirtualProducer(
                                 cluster.clients(),
                                 partition,
-                                settings.isIdempotent()
-                                        ? 10L * partition + i
-                                        : BatchHeader.NO_PRODUCER_ID);
+                                idempotent ? 10L * partition + i : BatchHeader.NO_PRODUCER_ID);
                 producers.add(producer);
                 producer.begin();
             }

@@ -30,7 +30,7 @@ final class SimulationTest {
 
     /**
      * For so many fresh seeds there is a further one with transactions, one with the balancer,
-     * three with a remote store, and four with a link.
+     * three with a remote store, four with a link, and four with undeletions.
      */
     private static final int PER_TRANSACTIONAL = 62;
 
@@ -54,11 +54,12 @@ final class SimulationTest {
             simulate(runs, -tiering, further);
             simulate(runs, Simulation.FIRST_BALANCING_SEED + tiering, further / 4);
             simulate(runs, Simulation.FIRST_LINK_SEED + first, 4 * further);
+            simulate(runs, Simulation.FIRST_UNDELETION_SEED + first, 4 * further);
         }
 
         Counts counts = runs.counts();
         System.out.println(counts);
-        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 9 * further + 2 * (further / 4));
+        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 13 * further + 2 * (further / 4));
         assertThat(counts.of(Counts.Kind.EVENTS)).isGreaterThan(SEEDS * EVENTS);
         if (further >= 80) {
             assertThat(counts.zeros()).as("kinds of events that never happened").isEmpty();
@@ -118,7 +119,8 @@ final class SimulationTest {
                     3,
                     Simulation.FIRST_BALANCING_SEED,
                     TIERED,
-                    Simulation.FIRST_LINK_SEED
+                    Simulation.FIRST_LINK_SEED,
+                    Simulation.FIRST_UNDELETION_SEED
                 }) {
             Simulation.Outcome one = Simulation.run(seed, EVENTS, true, new Counts());
             Simulation.Outcome other = Simulation.run(seed, EVENTS, true, new Counts());

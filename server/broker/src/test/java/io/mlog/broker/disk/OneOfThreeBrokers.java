@@ -181,8 +181,9 @@ abstract class OneOfThreeBrokers {
 
     /** Waits until the newest image is acted on. */
     void act() {
-        reconciler.published(metadata.image());
-        reconciler.actedOn(metadata.appliedIndex()).join();
+        MetadataImage image = metadata.image();
+        reconciler.published(image);
+        reconciler.actedOn(image.appliedIndex()).join();
     }
 
     Partition hosted(TopicPartition name) {

@@ -114,13 +114,14 @@ public final class DiskSpace {
 
     /** Measures the disk, after an attempt to make room for {@code wantedBytes} of records. */
     void measure(long wantedBytes) throws IOException {
+        long total = store.totalBytes(root);
         long usable = usableBytes();
         // With headroom, space is freed in the background before an append has to wait for that.
-        long headroom = Math.min(MAX_HEADROOM_BYTES, capacity.totalBytes() / HEADROOM_SHARE);
+        long headroom = Math.min(MAX_HEADROOM_BYTES, total / HEADROOM_SHARE);
         if (reclaims() && usable <= marginBytes + headroom + wantedBytes) {
             usable = makeRoom(marginBytes + headroom + wantedBytes);
         }
-        capacity = new Capacity(store.totalBytes(root), usable, store.usedBytes(root));
+        capacity = new Capacity(total, usable, store.usedBytes(root));
         left.set(usable);
         records.measured(usable);
         ownTopics.measured(usable);

@@ -1,0 +1,96 @@
+package io.mlog.broker.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.file.PartitionName;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Kept data never takes the space that records need. */
+final class KeptSpaceTest extends OneOfThreeBrokers {
+    private static TopicIdPartition topic(int number) {
+        return new TopicIdPartition(new TopicId(1, number), 0);
+    }
+
+    private void fill(int number, int records) {
+        create("orders", topic(number).topicId(), List.of(List.of(1)));
+        for (int i = 0; i < records; i++) {
+            append(0);
+        }
+    }
+
+    private void delete() {
+        submit(new MetadataCommand.DeleteTopic("orders", TopicId.ZERO));
+        act();
+    }
+
+    @Test
+    void aDiskThatFillsWithKeptDataKeepsAcceptingWrites() throws IOException {
+        var _ = KeptSpace.of(directory, metadata::image);
+        directory.kept().create(new PartitionName(ORDERS, topic(99).topicId()));
+        disk.faults().capacityBytes(disk.usedBytes() + 26_000);
+        directory.diskSpace().measure();
+
+        for (int number = 1; number <= 10; number++) {
+            fill(number, 100);
+            delete();
+        }
+
+        assertThat(directory.kept().list())
+                .containsExactly(topic(8), topic(9), topic(10), topic(99));
+    }
+
+    @Test
+    void aWriteSucceedsAfterAnotherProgramHasFilledTheDisk() throws IOException {
+        var _ = KeptSpace.of(directory, metadata::image);
+        fill(1, 3);
+        delete();
+        fill(2, 1);
+        disk.faults().capacityBytes(disk.usedBytes());
+
+        append(0);
+
+        assertThat(hosted(ORDERS).log().logEndOffset()).isEqualTo(2);
+        assertThat(directory.kept().list()).isEmpty();
+        disk.faults().capacityBytes(disk.usedBytes());
+        assertThatThrownBy(() -> append(0)).hasMessageContaining("is full");
+    }
+
+    @Test
+    void entriesAreDroppedBeforeTheDiskIsFullAndCountAsFreeUntilThen() throws IOException {
+        KeptSpace space = KeptSpace.of(directory, metadata::image);
+        fill(1, 100);
+        long bytes = hosted(ORDERS).log().sizeBytes();
+        delete();
+        disk.faults().capacityBytes(disk.usedBytes() * 11 / 10);
+        directory.diskSpace().measure();
+        assertThat(space.isWorthMeasuring()).isTrue();
+        space.measure();
+        assertThat(directory.diskSpace().reclaimableBytes()).isEqualTo(bytes);
+
+        disk.faults().capacityBytes(disk.usedBytes() * 102 / 100);
+        directory.diskSpace().measure();
+
+        assertThat(directory.kept().list()).isEmpty();
+        assertThat(directory.diskSpace().reclaimableBytes()).isZero();
+    }
+
+    @Test
+    void aDeletionFreesADiskThatHasNoSpaceToKeepTheLog() throws IOException {
+        var _ = KeptSpace.of(directory, metadata::image);
+        fill(1, 100);
+        hosted(ORDERS).log().flush();
+        long before = disk.usedBytes();
+        disk.faults().capacityBytes(before);
+
+        delete();
+
+        assertThat(disk.usedBytes()).isLessThan(before / 2);
+        assertThat(directory.found()).isEmpty();
+    }
+}
