@@ -11,10 +11,13 @@ import java.util.concurrent.CompletableFuture;
  * repeated. Each first waits until the broker has acted on its current metadata.
  */
 public interface KeptFiles {
-    /** The logs with these IDs, or all logs if the set is empty. */
+    /**
+     * The logs with these IDs. An empty set gives all logs, but only the sizes of those that were
+     * set aside.
+     */
     CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids);
 
-    /** Makes the logs with this ID ready to be opened as a topic. It deletes nothing. */
+    /** Makes the logs with this ID ready to be opened as a topic. It loses no record. */
     CompletableFuture<Void> prepare(TopicId id);
 
     /** Deletes data that was set aside. Entries of the metadata are discarded there instead. */

@@ -173,9 +173,14 @@ final class KeptCleanup {
         return true;
     }
 
-    /** The size shows whether the replica has gap batches where the kept log has records. */
+    /**
+     * The size shows whether the replica has gap batches where the kept log has records. The epoch
+     * shows whether it has other records there, as the cut files of two brokers can.
+     */
     private static boolean covers(Partition replica, KeptLog log, long bytes) {
-        return replica.tiered().startOffset() <= log.startOffset()
+        int epoch = replica.log().epochForOffset(log.endOffset() - 1);
+        return (log.endOffset() <= replica.log().logStartOffset() || epoch == log.lastEpoch())
+                && replica.tiered().startOffset() <= log.startOffset()
                 && replica.undeletedEndOffset() >= log.endOffset()
                 && replica.log().sizeBytes() + replica.tiered().remote().bytes() >= bytes;
     }

@@ -85,8 +85,11 @@ public final class RescuedFiles implements Feature, KeptFiles {
     }
 
     private CompletableFuture<List<KeptReplica>> setAside(Set<TopicId> ids) {
+        if (ids.isEmpty()) {
+            return on(shortReads, setAside::overview);
+        }
         MetadataImage image = metadata.get();
-        return !ids.isEmpty() && ids.stream().allMatch(id -> SetAsideTopics.isKnown(image, id))
+        return ids.stream().allMatch(id -> SetAsideTopics.isKnown(image, id))
                 ? CompletableFuture.completedFuture(List.of())
                 : on(longReads, () -> setAside.list(ids));
     }

@@ -23,8 +23,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -51,6 +53,12 @@ public final class RetentionHolds {
 
     /** The entries as they were when their directories were last trimmed. Guarded by the lock. */
     private Map<TopicId, KeptTopic.Cause> trimmed = Map.of();
+
+    /**
+     * The directories that need no further {@link #prepare}, so that a request that has timed out
+     * succeeds when it is repeated. Guarded by the lock.
+     */
+    private final Set<TopicIdPartition> complete = new HashSet<>();
 
     private String lastFailure = ""; // guarded by the lock
 
@@ -95,6 +103,7 @@ public final class RetentionHolds {
                     }
                 }
                 trimmed = causes;
+                complete.removeIf(each -> !causes.containsKey(each.topicId()));
             }
             lastFailure = "";
         } catch (IOException failure) {
@@ -165,10 +174,14 @@ public final class RetentionHolds {
                         entry.remote().getOrDefault(target.partition(), RemoteLog.NONE));
         directory.kept().update(target, state -> state.startingAt(first));
         Partition live = live(entry, target.partition());
-        log.complete((producers, offset) ->
-                live == null
-                        ? List.of()
-                        : live.log().firstMarkers(producers, offset, live.highWatermark()));
+        HeldLog.Outcomes outcomes =
+                (producers, offset) ->
+                        live == null
+                                ? List.of()
+                                : live.log().firstMarkers(producers, offset, live.highWatermark());
+        if (!complete.contains(target) && log.complete(outcomes)) {
+            complete.add(target);
+        }
     }
 
     private void collect(MetadataImage image, KeptTopic entry) throws IOException {
@@ -184,6 +197,9 @@ public final class RetentionHolds {
 
     /** The entry is read again under the monitor, which an undeletion and a discard also take. */
     private void settle(TopicIdPartition target, List<Path> waiting) throws IOException {
+        if (!waiting.isEmpty()) {
+            complete.remove(target);
+        }
         try {
             directory
                     .kept()

@@ -61,18 +61,29 @@ final class SetAsideTopics {
                 || image.kept().discarded().containsKey(id);
     }
 
-    /** The logs with these IDs, or all if the set is empty. */
+    /** All logs with their sizes, but without offsets. Reads no batch, and waits for no copy. */
+    List<KeptReplica> overview() throws IOException {
+        return list(_ -> true, false);
+    }
+
+    /** The logs with these IDs. Reads their files the first time. */
     synchronized List<KeptReplica> list(Set<TopicId> ids) throws IOException {
-        Predicate<TopicId> wanted = id -> ids.isEmpty() || ids.contains(id);
+        return list(ids::contains, true);
+    }
+
+    private List<KeptReplica> list(Predicate<TopicId> wanted, boolean withOffsets)
+            throws IOException {
         List<KeptReplica> found = new ArrayList<>();
         for (PartitionName name : orphans(wanted)) {
-            add(found, name, Kind.UNKNOWN, orphanRanges(name));
+            List<RescuedRange> ranges = withOffsets ? orphanRanges(name) : List.of();
+            add(found, name, Kind.UNKNOWN, ranges, kept.sizeBytes(key(name)));
         }
         for (var each : files(wanted).entrySet()) {
             PartitionName name = each.getKey().name();
             if (!kept.has(key(name))) {
                 Kind kind = each.getKey().truncated() ? Kind.CUT : Kind.UNKNOWN;
-                add(found, name, kind, logs.ranges(each.getValue()));
+                List<RescuedRange> ranges = withOffsets ? logs.ranges(each.getValue()) : List.of();
+                add(found, name, kind, ranges, logs.sizeBytes(each.getValue()));
             }
         }
         return found;
@@ -181,8 +192,13 @@ final class SetAsideTopics {
 
     /** Files without an intact batch are listed too, so that they can be discarded. */
     private void add(
-            List<KeptReplica> found, PartitionName name, Kind kind, List<RescuedRange> ranges) {
-        for (RescuedRange range : ranges.isEmpty() ? List.of(RescuedRange.NONE) : ranges) {
+            List<KeptReplica> found,
+            PartitionName name,
+            Kind kind,
+            List<RescuedRange> ranges,
+            long bytes) {
+        for (RescuedRange range :
+                ranges.isEmpty() ? List.of(RescuedRange.unknown(bytes)) : ranges) {
             found.add(
                     new KeptReplica(
                             brokerId,

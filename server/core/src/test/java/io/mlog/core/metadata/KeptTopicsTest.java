@@ -131,6 +131,21 @@ class KeptTopicsTest {
     }
 
     @Test
+    void aFloorOnlyRisesAndOutlivesAnotherShortening() {
+        step(new KeptStep.Erase(List.of(new KeptStep.Floor(id, 0, 99))));
+        assertThat(kept().topics()).isEmpty();
+        alter("retention.ms", "100");
+
+        step(new KeptStep.Erase(List.of(new KeptStep.Floor(id, 0, 40))));
+        step(new KeptStep.Erase(List.of(new KeptStep.Floor(id, 0, 30))));
+        alter("retention.ms", "7");
+
+        assertThat(kept().retentionOf(id).orElseThrow().cause())
+                .isEqualTo(
+                        new KeptTopic.Retention(id, new RetentionPolicy(5000, -1), Map.of(0, 40L)));
+    }
+
+    @Test
     void removedRecordsComeBackAsASeparateTopicWithoutRetention() {
         alter("retention.ms", "7");
         TopicId entry = kept().retentionOf(id).orElseThrow().id();

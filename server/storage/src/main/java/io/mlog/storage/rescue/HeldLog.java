@@ -118,13 +118,16 @@ public final class HeldLog {
     /**
      * Makes the segments one log. Fills missing offsets, and appends the commit markers that the
      * transactions at the end have in the live log. The leader aborts the other open transactions.
+     *
+     * @return whether the outcome of every transaction was known
      */
-    public void complete(Outcomes outcomes) throws IOException {
+    public boolean complete(Outcomes outcomes) throws IOException {
         List<HeldSegment> segments = inOrder(segments().keySet());
         if (segments.isEmpty()) {
-            return;
+            return true;
         }
         deleteUnlabeled(segments, _ -> true);
+        boolean resolved;
         try (SegmentWriter writer = new SegmentWriter(store, directory)) {
             for (int i = 0; i < segments.size(); i++) {
                 long base = segments.get(i).baseOffset();
@@ -136,13 +139,16 @@ public final class HeldLog {
                 long next = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : -1;
                 follow(segments.get(i), next, writer);
             }
-            for (MarkerBatch marker : outcomes.of(writer.openTransactions(), writer.endOffset())) {
+            List<MarkerBatch> markers = outcomes.of(writer.openTransactions(), writer.endOffset());
+            resolved = markers.size() == writer.openTransactions().size();
+            for (MarkerBatch marker : markers) {
                 if (marker.commit()) {
                     writer.append(marker);
                 }
             }
         }
         store.syncDirectory(directory);
+        return resolved;
     }
 
     /** A replica that was copied again can have segments that overlap the next one. */

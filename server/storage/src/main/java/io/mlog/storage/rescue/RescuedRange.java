@@ -9,7 +9,10 @@ import java.util.List;
  * @param lastEpoch not below the leader epoch of any of their batches
  */
 public record RescuedRange(long startOffset, long endOffset, int lastEpoch, long bytes) {
-    public static final RescuedRange NONE = new RescuedRange(0, 0, -1, 0);
+    /** Files of this size, of which no offset is known. */
+    public static RescuedRange unknown(long bytes) {
+        return new RescuedRange(0, 0, -1, bytes);
+    }
 
     /** Joins those of the ranges, which are in offset order, that touch or overlap. */
     static List<RescuedRange> joined(List<RescuedRange> ranges) {

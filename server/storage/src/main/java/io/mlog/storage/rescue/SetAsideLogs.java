@@ -12,19 +12,20 @@ import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
  * the files {@code OFFSET-cut-N.log}. They can be the only copy. A file is therefore deleted only
  * on request, or when a kept directory durably has every byte of it.
  *
- * <p>All methods block. One thread at a time, except for {@link #filesIn}.
+ * <p>All methods block. Any thread, but the caller orders the calls that copy or delete.
  */
 public final class SetAsideLogs {
     private static final Pattern UNKNOWN = Pattern.compile(".*\\.unknown\\.\\d+");
@@ -46,7 +47,7 @@ public final class SetAsideLogs {
 
     private final DataDirectory directory;
     private final FileStore store;
-    private final Map<Path, SavedFile> read = new HashMap<>();
+    private final Map<Path, SavedFile> read = new ConcurrentHashMap<>();
 
     public SetAsideLogs(DataDirectory directory) {
         this.directory = directory;
@@ -89,6 +90,18 @@ public final class SetAsideLogs {
             return Map.of(); // The partition was deleted meanwhile, or only an operator can name it.
         }
         return Collections.unmodifiableMap(found);
+    }
+
+    public long sizeBytes(List<Path> files) throws IOException {
+        long bytes = 0;
+        for (Path path : files) {
+            try (StoreFile file = store.open(path, FileStore.Open.READ)) {
+                bytes += file.size();
+            } catch (NoSuchFileException _) {
+                // The file has been copied or removed meanwhile.
+            }
+        }
+        return bytes;
     }
 
     /** The offsets that {@link #copy} would take. Reads each file the first time. */
