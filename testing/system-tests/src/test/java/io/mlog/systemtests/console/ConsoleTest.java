@@ -390,6 +390,18 @@ class ConsoleTest {
                 .accessible();
         browser.fill("Name of the restored topic", "rescued").press("Restore topic").see("precious");
 
+        admin.alterTopic("mistake", Map.of("retention.ms", Optional.of("3600000")));
+        Await.until(
+                LIMIT,
+                "no advice about a retention that has removed nothing",
+                () -> !admin.inspect().clusterNotes().toString().contains("DATA_KEPT"));
+        browser.open(site + "/topics/mistake")
+                .follow("View deleted topics")
+                .press("Restore mistake")
+                .see("No kept record was found")
+                .press("Restore anyway")
+                .see("No records yet");
+
         admin.deleteTopic("rescued");
         browser.follow("Topics")
                 .follow("Deleted topics")

@@ -58,6 +58,8 @@ class RescuedRecordsTest {
             }
             cluster.node(3).start();
             awaitKeptSegment(cluster.node(3));
+            assertThat(new Why(address).await("DATA_KEPT").sentence())
+                    .contains("retention of orders", "mlog topic undelete orders --id=");
 
             undelete(address, "orders", "rescued");
 
