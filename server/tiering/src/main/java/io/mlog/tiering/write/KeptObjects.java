@@ -7,7 +7,6 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.TieredLog;
-import io.mlog.records.BatchHeader;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.objects.DataObject;
@@ -75,11 +74,6 @@ final class KeptObjects {
                 DataObject gap = draft.newObject();
                 gap.addGap(draft.end(), object.base(), 0);
                 draft.add(gap, context.clock().millis());
-            }
-            if (object.bytes() == BatchHeader.SIZE
-                    && !source.policy().keptLocally()
-                    && OffsetGap.records(from.gaps(), object.base(), object.end()) > 0) {
-                lost.add(new OffsetGap(object.base(), object.end()));
             }
             // The object's footer lists its aborted transactions.
             draft.list(object.lentBy(lender), List.of());

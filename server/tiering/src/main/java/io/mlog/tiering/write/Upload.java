@@ -9,6 +9,7 @@ import io.mlog.core.tiering.TierPlan.Step;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
@@ -109,7 +110,9 @@ final class Upload {
         }
         RemoteLog written = draft.write();
         List<Extent> expired =
-                task.policy.keptLocally() ? droppedFromBackup(written) : draft.expiredObjects();
+                task.policy.keptLocally()
+                        ? droppedFromBackup(written)
+                        : draft.expiredObjects().stream().filter(it -> !isHole(it)).toList();
         if (task.keeper != null && !expired.isEmpty()) {
             kept =
                     new KeptObjects(context, partition.tiered(), task.keeper)
@@ -121,6 +124,12 @@ final class Upload {
                                     deletionMs);
         }
         return Optional.of(written);
+    }
+
+    /** An entry must not end with the gap of {@link #fillHole}: kept segments have its records. */
+    private boolean isHole(Extent object) {
+        return object.bytes() == BatchHeader.SIZE
+                && OffsetGap.records(task.remote.gaps(), object.base(), object.end()) > 0;
     }
 
     /**

@@ -90,6 +90,30 @@ class TieredUndeleteTest {
     }
 
     @Test
+    void recordsThatWereNeverUploadedFollowTheRemoteOnes(@TempDir Path directory) throws Exception {
+        StoreDirectory store = StoreDirectory.in(directory);
+        try (TestBroker broker = TestBroker.in(directory.resolve("data")).flag(store.flags());
+                Admin admin = KafkaClients.admin(broker.address())) {
+            broker.start();
+            TieredTopic paused = TieredTopic.create(admin, "paused", List.of(1), Map.of());
+            paused.awaitOnlyRemote(Numbered.write(broker.address(), paused, 10));
+            paused.set(
+                    Map.of(
+                            "remote.log.copy.disable", "true",
+                            "local.retention.ms", "-2",
+                            "local.retention.bytes", "-2"));
+            long end = Numbered.write(broker.address(), paused, 10);
+            paused.set(WRONG);
+            awaitRemoval(paused, end);
+
+            TieredTopic rescued = undelete(admin, broker, "paused");
+
+            Numbered.verify(broker.address(), rescued, 0, end);
+            assertThat(rescued.remoteEnd()).isEqualTo(10);
+        }
+    }
+
+    @Test
     void deletedTopicsComeBackFromTheStoreWithoutAnyLocalReplica(@TempDir Path directory)
             throws Exception {
         StoreDirectory store = StoreDirectory.in(directory);
