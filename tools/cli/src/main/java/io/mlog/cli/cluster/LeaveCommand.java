@@ -11,8 +11,10 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.LeaveCluster;
+import io.mlog.protocol.ListDeletedTopics;
 import java.io.PrintWriter;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -114,6 +116,9 @@ final class LeaveCommand implements Callable<Integer> {
             boolean known =
                     admin.describeCluster().nodes().stream()
                             .anyMatch(each -> each.id().equals(node));
+            if (known) {
+                warnOfKeptData(admin, node);
+            }
             if (known
                     && !confirmation.askIfInteractive(
                             connect, admin, "This permanently decommissions %s.".formatted(node))) {
@@ -168,6 +173,26 @@ final class LeaveCommand implements Callable<Integer> {
     private static void say(PrintWriter to, String line) {
         to.println(line);
         to.flush();
+    }
+
+    /** The warning is advice, so a cluster that cannot list its kept data is no obstacle. */
+    private void warnOfKeptData(AdminClient admin, String node) {
+        List<String> topics;
+        try {
+            topics =
+                    admin.deletedTopics().list(Optional.empty()).entries().stream()
+                            .map(ListDeletedTopics.Entry::topic)
+                            .distinct()
+                            .toList();
+        } catch (MlogException unknown) {
+            return;
+        }
+        if (!topics.isEmpty()) {
+            say(
+                    spec.commandLine().getErr(),
+                    "warning: the cluster keeps deleted data of %s, and the part on %s is not moved. Undelete what you need first: see 'mlog topic deleted'."
+                            .formatted(Plural.of(topics.size(), "topic"), Printable.of(node)));
+        }
     }
 
     private static String text(LeaveCluster.Response progress, boolean known) {

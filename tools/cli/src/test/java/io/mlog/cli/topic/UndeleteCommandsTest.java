@@ -128,6 +128,17 @@ final class UndeleteCommandsTest {
     }
 
     @Test
+    void aDecommissioningWarnsThatKeptDataIsNotMoved() {
+        create("stays", "first");
+        admin.deleteTopic("stays");
+        String node = admin.describeCluster().nodes().getFirst().id();
+
+        // The only broker cannot leave, so the command fails after its warning.
+        assertThat(run(1, "cluster leave " + node).err())
+                .contains("the part on " + node + " is not moved");
+    }
+
+    @Test
     void aDiscardNeedsAConfirmationAndIsFinal() {
         TopicId id = create("secret", "first");
         admin.deleteTopic("secret");
