@@ -81,11 +81,19 @@ public final class DeletedLogs {
         }
     }
 
-    /** Makes the logs that were outside the last ISR end at their high watermark when they lead. */
+    /**
+     * Makes the logs that were outside the last ISR end at their high watermark when they lead.
+     *
+     * @throws IOException also if the logs that the survey has found are gone
+     */
     public void prepare(MetadataImage image, TopicId id) throws IOException {
         KeptTopic topic = image.kept().topics().get(id);
         if (topic == null || !(topic.cause() instanceof KeptTopic.Deletion)) {
             return;
+        }
+        if (kept.list().stream().noneMatch(each -> each.topicId().equals(id))) {
+            throw new IOException(
+                    "the logs of topic '%s' were dropped to free disk space".formatted(topic.name()));
         }
         for (PartitionImage last : topic.partitions()) {
             TopicIdPartition partition = new TopicIdPartition(id, last.partition());

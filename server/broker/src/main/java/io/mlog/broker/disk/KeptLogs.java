@@ -28,6 +28,7 @@ public final class KeptLogs implements Feature, KeptFiles {
     private final Reconciler reconciler;
     private final ExecutorService thread;
     private final DeletedLogs deleted;
+    private final KeptSpace space;
 
     private interface Work<T> {
         T run(MetadataImage image) throws IOException;
@@ -38,8 +39,8 @@ public final class KeptLogs implements Feature, KeptFiles {
         this.reconciler = reconciler;
         this.thread = broker.workers().bounded("mlog-kept", 1, MAX_WAITING, OnFailure.LOG);
         this.deleted = new DeletedLogs(broker.directory(), broker.self().brokerId());
-        KeptSpace space = KeptSpace.of(broker.directory(), log::image);
-        broker.timer().every(broker.workers().roundMs(MEASURE_MS), () -> measure(space));
+        this.space = KeptSpace.of(broker.directory(), log::image);
+        broker.timer().every(broker.workers().roundMs(MEASURE_MS), this::measure);
     }
 
     /** {@link RescuedFiles} offers these logs together with the other kinds. */
@@ -48,7 +49,7 @@ public final class KeptLogs implements Feature, KeptFiles {
         return List.of();
     }
 
-    private void measure(KeptSpace space) {
+    private void measure() {
         try {
             if (space.isWorthMeasuring()) {
                 thread.execute(space::measure);
@@ -66,6 +67,7 @@ public final class KeptLogs implements Feature, KeptFiles {
     @Override
     public CompletableFuture<Void> prepare(TopicId id) {
         return whenCurrent(image -> {
+                    space.spare(id);
                     deleted.prepare(image, id);
                     return id;
                 })

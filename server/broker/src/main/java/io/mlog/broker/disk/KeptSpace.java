@@ -7,7 +7,9 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.KeptDirectories;
 import io.mlog.storage.file.DiskSpace;
+import io.mlog.storage.file.FileStore;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -22,9 +24,16 @@ import org.slf4j.LoggerFactory;
 final class KeptSpace {
     private static final Logger LOG = LoggerFactory.getLogger(KeptSpace.class);
 
+    /** Longer than an undeletion takes from the preparation of the logs to its metadata change. */
+    static final long SPARE_MS = 30_000;
+
+    private final FileStore files;
     private final DiskSpace disk;
     private final KeptDirectories kept;
     private final Supplier<MetadataImage> metadata;
+
+    /** The entries that are being undeleted, and until when. Guarded by the kept directories. */
+    private final Map<TopicId, Long> spared = new HashMap<>();
 
     /** Makes the disk drop kept entries from now on. */
     static KeptSpace of(DataDirectory directory, Supplier<MetadataImage> metadata) {
@@ -34,9 +43,19 @@ final class KeptSpace {
     }
 
     private KeptSpace(DataDirectory directory, Supplier<MetadataImage> metadata) {
+        this.files = directory.files();
         this.disk = directory.diskSpace();
         this.kept = directory.kept();
         this.metadata = metadata;
+    }
+
+    /** Drops nothing of an entry for a short time, because an undeletion relies on its logs. */
+    void spare(TopicId id) throws IOException {
+        var _ =
+                kept.exclusively(() -> {
+                    spared.values().removeIf(untilMs -> untilMs <= files.uptimeMs());
+                    return spared.put(id, files.uptimeMs() + SPARE_MS) == null;
+                });
     }
 
     /** Drops this broker's files of the oldest entries, and returns whether there were any. */
@@ -59,7 +78,9 @@ final class KeptSpace {
         boolean dropped = false;
         for (KeptTopic entry : metadata.get().kept().oldestFirst()) {
             List<TopicIdPartition> directories = found.get(entry.id());
-            if (directories != null && freedBytes < wantedBytes) {
+            if (directories != null
+                    && freedBytes < wantedBytes
+                    && spared.getOrDefault(entry.id(), Long.MIN_VALUE) <= files.uptimeMs()) {
                 long bytes = sizeBytes(directories);
                 kept.delete(directories);
                 freedBytes += bytes;

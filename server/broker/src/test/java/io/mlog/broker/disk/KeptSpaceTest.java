@@ -81,6 +81,24 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
     }
 
     @Test
+    void anUndeletionEitherKeepsItsLogsOrLearnsThatTheyAreGone() throws IOException {
+        KeptSpace space = KeptSpace.of(directory, metadata::image);
+        fill(1, 100);
+        delete();
+        space.spare(topic(1).topicId());
+        disk.faults().capacityBytes(disk.usedBytes());
+
+        directory.diskSpace().measure();
+        assertThat(directory.kept().list()).containsExactly(topic(1));
+
+        time.pass(KeptSpace.SPARE_MS);
+        directory.diskSpace().measure();
+        DeletedLogs logs = new DeletedLogs(directory, 1);
+        assertThatThrownBy(() -> logs.prepare(metadata.image(), topic(1).topicId()))
+                .hasMessageContaining("dropped to free disk space");
+    }
+
+    @Test
     void aDeletionFreesADiskThatHasNoSpaceToKeepTheLog() throws IOException {
         var _ = KeptSpace.of(directory, metadata::image);
         fill(1, 100);
