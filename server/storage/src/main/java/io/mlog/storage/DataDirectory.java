@@ -54,7 +54,7 @@ public final class DataDirectory implements AutoCloseable {
     private final SyncedMark synced;
     private final LogOpener opener;
     private final KeptDirectories kept;
-    private final LogKeeper keeper;
+    private final KeptTransitions transitions;
     private final DiskSpace diskSpace;
     private final ScanBuffers buffers = new ScanBuffers();
     private final boolean stoppedCleanly;
@@ -106,8 +106,8 @@ public final class DataDirectory implements AutoCloseable {
         this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints);
         this.opener = new LogOpener(checkpoints, journal, replay, stoppedCleanly, wasSynced);
         this.kept = new KeptDirectories(store, root, directories, children);
-        this.keeper =
-                new LogKeeper(store, directories, kept, checkpoints, journal, replay, this::retire);
+        this.transitions =
+                new KeptTransitions(store, directories, kept, checkpoints, journal, replay, this::retire);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);
         if (identity.hasJournal()) {
@@ -287,8 +287,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Turns logs into kept directories and back. */
-    public LogKeeper keeper() {
-        return keeper;
+    public KeptTransitions keptTransitions() {
+        return transitions;
     }
 
     /** Opens the logs at startup, in parallel, and waits; results are in the order wanted. */

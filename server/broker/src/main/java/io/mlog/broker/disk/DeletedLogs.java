@@ -43,7 +43,7 @@ public final class DeletedLogs {
             if (topic == null || !(topic.cause() instanceof KeptTopic.Deletion)) {
                 continue;
             }
-            if (directory.keeper().isUnfinished(id)) {
+            if (directory.keptTransitions().isUnfinished(id)) {
                 throw new IOException(
                         "the logs of deleted topic '%s' could not be moved away yet; see the broker's log"
                                 .formatted(topic.name()));

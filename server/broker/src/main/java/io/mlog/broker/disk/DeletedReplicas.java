@@ -9,7 +9,7 @@ import io.mlog.partitions.Partition;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.KeptState;
-import io.mlog.storage.LogKeeper;
+import io.mlog.storage.KeptTransitions;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import java.io.IOException;
@@ -29,15 +29,15 @@ final class DeletedReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedReplicas.class);
 
     private final DataDirectory directory;
-    private final LogKeeper keeper;
+    private final KeptTransitions transitions;
     private final int self;
 
     /** The closed logs that could not be renamed or deleted yet. They block their names. */
-    private final Map<TopicPartition, LogKeeper.Closed> unfinished = new LinkedHashMap<>();
+    private final Map<TopicPartition, KeptTransitions.Closed> unfinished = new LinkedHashMap<>();
 
     DeletedReplicas(DataDirectory directory, int self) {
         this.directory = directory;
-        this.keeper = directory.keeper();
+        this.transitions = directory.keptTransitions();
         this.self = self;
     }
 
@@ -63,14 +63,14 @@ final class DeletedReplicas {
                         .isPresent();
         add(
                 image,
-                keeper.close(
+                transitions.close(
                         partition.log(),
                         partition.highWatermark(),
                         exact ? epoch : KeptState.NOT_EXACT));
     }
 
     /** Keeps a closed log, or deletes it if it is discarded. A failure is retried later. */
-    void add(MetadataImage image, LogKeeper.Closed log) {
+    void add(MetadataImage image, KeptTransitions.Closed log) {
         try {
             finish(image, log);
         } catch (IOException failure) {
@@ -95,14 +95,14 @@ final class DeletedReplicas {
         });
     }
 
-    private void finish(MetadataImage image, LogKeeper.Closed log) throws IOException {
+    private void finish(MetadataImage image, KeptTransitions.Closed log) throws IOException {
         TopicId id = log.partition().topicId();
         if (image.kept().discarded().containsKey(id)) {
-            keeper.delete(log);
+            transitions.delete(log);
             return;
         }
         try {
-            keeper.keep(log);
+            transitions.keep(log);
         } catch (NoSpaceException full) {
             if (!image.kept().topics().containsKey(id) || !directory.diskSpace().reclaims()) {
                 throw full;
@@ -110,7 +110,7 @@ final class DeletedReplicas {
             if (directory.diskSpace().reclaim(1)) {
                 finish(image, log);
             } else {
-                keeper.delete(log);
+                transitions.delete(log);
                 LOG.warn(
                         "the disk is full, so this broker does not keep the deleted partition {}",
                         log.partition().topicPartition());
@@ -128,7 +128,7 @@ final class DeletedReplicas {
                 }
             }
             if (names.size() > 1 && unfinished.isEmpty()) {
-                keeper.expect(names);
+                transitions.expect(names);
             }
         } catch (IOException failure) {
             LOG.debug("the checkpoints are written for each partition instead", failure);
@@ -138,7 +138,7 @@ final class DeletedReplicas {
     /** Gives the replica its kept directory; empty if the replica starts with a new log. */
     Optional<FoundPartition> bringBack(MetadataImage image, ImageDelta.Replica replica)
             throws IOException {
-        for (LogKeeper.Closed log : unfinished.values()) {
+        for (KeptTransitions.Closed log : unfinished.values()) {
             FoundPartition old = log.partition();
             if (old.topicPartition().equals(replica.name())
                     || replica.id().equals(idOf(old))) {
@@ -148,7 +148,7 @@ final class DeletedReplicas {
             }
         }
         return usesKept(image, replica)
-                ? Optional.of(keeper.bringBack(nameOf(replica)))
+                ? Optional.of(transitions.bringBack(nameOf(replica)))
                 : Optional.empty();
     }
 

@@ -126,7 +126,7 @@ public final class DiskPartitionStore implements PartitionStore {
                 foundAtStart.add(DeletedReplicas.idOf(found));
             }
             if (found.isInPlace() && DeletedReplicas.wasDeleted(image, found)) {
-                deleted.add(image, directory.keeper().closed(found));
+                deleted.add(image, directory.keptTransitions().closed(found));
                 continue;
             }
             TopicImage topic = image.topic(found.topicId()).orElse(null);
@@ -218,7 +218,7 @@ public final class DiskPartitionStore implements PartitionStore {
         if (returned != null && log.latestEpoch() < returned.leaderEpoch()) {
             // The topic may have come back without this replica, and without its records.
             long highWatermark = directory.highWatermark(log);
-            deleted.add(image, directory.keeper().close(log, highWatermark, KeptState.NOT_EXACT));
+            deleted.add(image, directory.keptTransitions().close(log, highWatermark, KeptState.NOT_EXACT));
             return;
         }
         try {
@@ -301,7 +301,7 @@ public final class DiskPartitionStore implements PartitionStore {
             FoundPartition found = log.partition();
             if (found.isInPlace() && DeletedReplicas.wasDeleted(image, found)) {
                 failed.remove(found.topicPartition());
-                deleted.add(image, directory.keeper().closed(found));
+                deleted.add(image, directory.keptTransitions().closed(found));
             }
         }
         retry();

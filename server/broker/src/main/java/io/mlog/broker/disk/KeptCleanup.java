@@ -112,14 +112,14 @@ final class KeptCleanup {
         for (TopicId id : discarded) {
             if (directories.size() < STEP_DIRECTORIES
                     && !deleted.contains(id)
-                    && !directory.keeper().isUnfinished(id)) {
+                    && !directory.keptTransitions().isUnfinished(id)) {
                 ids.add(id);
                 directories.addAll(found.getOrDefault(id, List.of()));
             }
         }
         kept.delete(directories);
         if (ids.stream().anyMatch(this::isRequested)) {
-            directory.keeper().deleteSetAside(id -> ids.contains(id) && isRequested(id));
+            directory.keptTransitions().deleteSetAside(id -> ids.contains(id) && isRequested(id));
         }
         deleted.addAll(ids);
     }

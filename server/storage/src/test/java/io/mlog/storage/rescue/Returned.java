@@ -27,7 +27,7 @@ record Returned(PartitionLog log) {
         OpenedLog opened =
                 disk.directory.openAgain(
                         new LogToOpen(
-                                disk.directory.keeper().bringBack(NAME),
+                                disk.directory.keptTransitions().bringBack(NAME),
                                 disk.config,
                                 ProducerState.NONE));
         assertThat(opened).isInstanceOf(OpenedLog.Ready.class);

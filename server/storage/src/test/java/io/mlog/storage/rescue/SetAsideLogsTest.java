@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.mlog.records.MarkerBatch;
 import io.mlog.storage.Disk;
 import io.mlog.storage.KeptState;
-import io.mlog.storage.LogKeeper;
+import io.mlog.storage.KeptTransitions;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,8 +65,8 @@ final class SetAsideLogsTest {
     void deletedRecordsOfAKeptLogThatWasSetAsideStayDeleted() throws IOException {
         disk.appendMany(6);
         disk.log.advanceLogStart(2);
-        LogKeeper keeper = disk.directory.keeper();
-        keeper.keep(keeper.close(disk.log, 6, KeptState.NOT_EXACT));
+        KeptTransitions transitions = disk.directory.keptTransitions();
+        transitions.keep(transitions.close(disk.log, 6, KeptState.NOT_EXACT));
         disk.directory.kept().setAside(disk.directory.kept().list().getFirst());
 
         assertThat(logs().ranges(files())).extracting(RescuedRange::startOffset).containsExactly(2L);

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread that may block; the caller orders the calls for one partition.
  */
-public final class LogKeeper {
-    private static final Logger LOG = LoggerFactory.getLogger(LogKeeper.class);
+public final class KeptTransitions {
+    private static final Logger LOG = LoggerFactory.getLogger(KeptTransitions.class);
 
     private final FileStore store;
     private final PartitionDirectories directories;
@@ -52,7 +52,7 @@ public final class LogKeeper {
     /** A log that is not open, and that still has its partition's name. */
     public record Closed(FoundPartition partition, KeptState state, boolean neverUsed) {}
 
-    LogKeeper(
+    KeptTransitions(
             FileStore store,
             PartitionDirectories directories,
             KeptDirectories kept,

@@ -22,18 +22,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Logs become kept directories and come back. */
-final class LogKeeperTest {
+final class KeptTransitionsTest {
     private static final TopicIdPartition ID = new TopicIdPartition(ORDERS_ID, 0);
 
     private static void keep(Disk disk, long highWatermark, int exactEpoch) throws IOException {
-        LogKeeper keeper = disk.directory.keeper();
-        keeper.keep(keeper.close(disk.log, highWatermark, exactEpoch));
+        KeptTransitions transitions = disk.directory.keptTransitions();
+        transitions.keep(transitions.close(disk.log, highWatermark, exactEpoch));
     }
 
     private static OpenedLog bringBack(Disk disk, String name) throws IOException {
         FoundPartition found =
                 disk.directory
-                        .keeper()
+                        .keptTransitions()
                         .bringBack(new PartitionName(new TopicPartition(name, 0), ORDERS_ID));
         OpenedLog opened =
                 disk.directory.openAgain(new LogToOpen(found, disk.config, disk.producers));
@@ -60,7 +60,7 @@ final class LogKeeperTest {
                 disk.faults().breakAfterChanges(Long.MAX_VALUE);
                 disk.stop(crash);
                 for (FoundPartition left : disk.directory.found()) {
-                    disk.directory.keeper().keep(disk.directory.keeper().closed(left));
+                    disk.directory.keptTransitions().keep(disk.directory.keptTransitions().closed(left));
                 }
                 disk.directory.closeCleanly(Map.of());
                 disk.stop(Crash.POWER);
