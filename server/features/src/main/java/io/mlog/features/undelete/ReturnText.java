@@ -8,11 +8,14 @@ import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Plural;
 import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.services.text.ByteSize;
+import io.mlog.services.text.DurationWords;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** States what an undeletion loses or risks, and what its partitions wait for. */
@@ -56,9 +59,22 @@ final class ReturnText {
         }
         if (kept.filter(entry -> stillCollects(image, entry)).isPresent()) {
             warnings.add(
-                    "The topic still has the shortened retention. Records that it removes after this undeletion are not kept: correct the retention first.");
+                    "The topic's retention is %s, which is still less than before. Records that it removes after this undeletion are not kept: if that limit is wrong, correct the retention first."
+                            .formatted(retention(image, kept.orElseThrow())));
         }
         return warnings;
+    }
+
+    private static String retention(MetadataImage image, KeptTopic entry) {
+        RetentionPolicy now = RetentionPolicy.of(image, image.topic(entry.source()).orElseThrow());
+        StringJoiner limits = new StringJoiner(" or ");
+        if (now.ms() >= 0) {
+            limits.add(DurationWords.of(now.ms()));
+        }
+        if (now.bytes() >= 0) {
+            limits.add(ByteSize.of(now.bytes()));
+        }
+        return limits.toString();
     }
 
     /** Empty if every partition has a leader. */
