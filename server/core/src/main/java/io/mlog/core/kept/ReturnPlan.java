@@ -160,6 +160,9 @@ public record ReturnPlan(List<Partition> partitions) {
         List<Range> chosen = byBroker.getOrDefault(best, List.of());
         List<Range> returned = new ArrayList<>(chosen);
         if (!stored.isEmpty()) {
+            // The start of the remote log also applies to the local logs.
+            returned.removeIf(range -> range.to <= stored.start());
+            returned.replaceAll(range -> new Range(Math.max(range.from, stored.start()), range.to));
             List<Range> gaps =
                     stored.gaps().stream()
                             .filter(gap -> gap.from() < stored.end())

@@ -49,14 +49,24 @@ final class UndeleteDecider {
                                         ErrorCode.UNKNOWN_TOPIC_ID,
                                         "no data with ID %s is kept: it has expired or was discarded"
                                                 .formatted(step.id())));
-        if (step.partitions().size() < kept.partitions().size()) {
+        // A retention entry also gets the objects of partitions that were added later.
+        int partitions =
+                Math.max(
+                        kept.partitions().size(),
+                        kept.remote().keySet().stream().reduce(-1, Math::max) + 1);
+        if (step.partitions().size() < partitions) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
                     "the kept topic has %d partitions, but the request has %d: repeat the command"
-                            .formatted(kept.partitions().size(), step.partitions().size()));
+                            .formatted(partitions, step.partitions().size()));
         }
         List<MetadataRecord> records = records(image, kept, step.name(), step.partitions());
         records.add(new MetadataRecord.KeptChanged(kept.id(), null));
+        // This entry collects the topic's records again, so the ACLs of the new name must apply.
+        image.kept()
+                .retentionOf(kept.id())
+                .map(entry -> new MetadataRecord.KeptChanged(entry.id(), entry.named(step.name())))
+                .ifPresent(records::add);
         return Decision.acceptTopic(step.name(), records);
     }
 
@@ -117,6 +127,11 @@ final class UndeleteDecider {
                 // The former configs may not serve remote records, and would then delete them.
                 configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
                 configs.replace(TopicConfigs.CLEANUP_POLICY, "delete");
+            }
+            if (kept.remote().values().stream().anyMatch(log -> !log.gaps().isEmpty())) {
+                // Only local segments have the records of a gap, but they count as uploaded.
+                configs.put(TopicConfigs.LOCAL_RETENTION_MS, "-1");
+                configs.put(TopicConfigs.LOCAL_RETENTION_BYTES, "-1");
             }
         }
         return configs;

@@ -108,6 +108,21 @@ class ReturnPlanTest {
         assertThat(plan.missing()).containsExactly(new Range(0, 10));
     }
 
+    @Test
+    void localRecordsBelowTheStartOfTheRemoteLogAreNamedAsMissing() {
+        RemoteLog stored =
+                new RemoteLog(
+                        10, 50, -1, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE);
+        KeptTopic kept =
+                DELETED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED))
+                        .withRemote(Map.of(0, stored));
+
+        ReturnPlan.Partition plan = first(ReturnPlan.of(kept, List.of(piece(1, 0, 60)), Set.of()));
+
+        assertThat(plan.offsets()).isEqualTo(new Range(10, 60));
+        assertThat(plan.missing()).containsExactly(new Range(0, 10));
+    }
+
     private static ReturnPlan deleted(Set<Integer> unreachable, KeptReplica... logs) {
         return ReturnPlan.of(DELETED, List.of(logs), unreachable);
     }

@@ -10,15 +10,19 @@ import io.mlog.core.metadata.command.KeptStep.Holders;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ChangeKept;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +164,39 @@ class KeptTopicsTest {
     }
 
     @Test
+    void whatRetentionRemovesFromARenamedTopicIsKeptUnderTheNewName() {
+        alter("retention.ms", "7");
+        delete("t");
+
+        step(undelete(id, "private", 1));
+
+        assertThat(kept().retentionOf(id).orElseThrow().name()).isEqualTo("private");
+    }
+
+    @Test
+    void anUndeletionThatLacksAPartitionWithKeptObjectsIsRejected() {
+        alter("retention.ms", "7");
+        done(new MetadataCommand.CreatePartitions("t", 2, List.of()));
+        TopicId entry = keepObjects(1, List.of());
+
+        assertThat(cluster.refused(new ChangeKept(undelete(entry, "rescued", 1))).message())
+                .contains("has 2 partitions");
+    }
+
+    @Test
+    void localRetentionSparesTheSegmentsThatFillAGapOfTheKeptObjects() {
+        alter("local.retention.ms", "5");
+        alter("retention.ms", "7");
+        TopicId entry = keepObjects(0, List.of(new OffsetGap(3, 6)));
+
+        step(undelete(entry, "rescued", 1));
+
+        assertThat(cluster.topic("rescued").configs())
+                .containsEntry("local.retention.ms", "-1")
+                .containsEntry("local.retention.bytes", "-1");
+    }
+
+    @Test
     void aLowerDefaultAffectsOnlyTopicsThatInheritIt() {
         declareRetention("60000");
         cluster.done(cluster.topic("plain", 1, 3));
@@ -274,6 +311,18 @@ class KeptTopicsTest {
 
     private KeptImage kept() {
         return cluster.image().kept();
+    }
+
+    /** Hands the offsets 0 to 9 of a partition's remote log over to the entry, and returns its ID. */
+    private TopicId keepObjects(int partition, List<OffsetGap> gaps) {
+        TopicId entry = kept().retentionOf(id).orElseThrow().id();
+        var version = new RemoteLog.Version(1, 0, 0);
+        var log = new RemoteLog(0, 10, -1, 1, 1, 1, version, RemoteLog.Oldest.NONE);
+        var rest = new RemoteChange.Uploaded(new TopicIdPartition(id, partition), log.startingAt(10));
+        done(
+                new MetadataCommand.CommitRemote(
+                        List.of(new RemoteChange.Kept(rest, entry, log.withGaps(gaps)))));
+        return entry;
     }
 
     private RetentionPolicy former(TopicId topic) {

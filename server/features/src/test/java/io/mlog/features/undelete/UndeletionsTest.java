@@ -222,7 +222,7 @@ class UndeletionsTest {
     }
 
     @Test
-    void aDiscardNeedsThePermissionForTheRetentionEntryThatItIncludes() {
+    void thePermissionForAFormerNameDoesNotDiscardTheRetentionEntryOfARenamedTopic() {
         TopicId id = cluster.create("old", 1);
         cluster.apply(
                 new MetadataCommand.SetTopicConfigs(
@@ -233,9 +233,10 @@ class UndeletionsTest {
                 new UndeleteTopic.Response("old", id, "new", 1, false, List.of(), List.of()),
                 List.of());
         cluster.apply(new MetadataCommand.DeleteTopic("new", id));
-        caller = new FakeCaller((action, _, name) -> action == Operation.DELETE && name.equals("new"));
+        caller = new FakeCaller((action, _, name) -> action == Operation.DELETE && name.equals("old"));
 
         assertFails(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "DELETE", () -> discard("new", id, false));
+        discard("old", cluster.image().kept().retentionOf(id).orElseThrow().id(), false);
 
         assertThat(cluster.image().kept().topics()).hasSize(2);
     }

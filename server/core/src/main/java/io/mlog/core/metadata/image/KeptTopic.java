@@ -83,6 +83,10 @@ public record KeptTopic(
         return new KeptTopic(id, name, cause, newIndex, UNDATED, configs, partitions, remote);
     }
 
+    public KeptTopic named(String other) {
+        return new KeptTopic(id, other, cause, index, sinceMs, configs, partitions, remote);
+    }
+
     public KeptTopic withCause(Cause other) {
         return new KeptTopic(id, name, other, index, sinceMs, configs, partitions, remote);
     }
