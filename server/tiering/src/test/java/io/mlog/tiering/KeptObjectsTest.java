@@ -10,8 +10,10 @@ import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ChangeKept;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.ErrorCode;
@@ -20,9 +22,14 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.RestoreService;
+import io.mlog.storage.remote.Manifest;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.storage.remote.RemoteFormat;
 import io.mlog.tiering.backup.Backup;
 import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.objects.Keys;
+import io.mlog.tiering.objects.Loans;
 import io.mlog.tiering.restore.Restorer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -206,6 +213,23 @@ class KeptObjectsTest {
     }
 
     @Test
+    void aBackupStaysRestorableWhenObjectsThatWereKeptTwiceAreDiscarded() throws IOException {
+        upload(2);
+        TopicId rescued = shorten(WRONG);
+        undelete(rescued);
+        OptionalLong before = newestBackup();
+        log.apply(new MetadataCommand.ReplaceTopicConfigs("undeleted", Map.of("retention.ms", "7", "remote.storage.enable", "true")));
+        TopicId entry = log.image().kept().retentionOf(rescued).orElseThrow().id();
+        handOverAll(rescued, entry);
+
+        discard(entry);
+
+        assertThat(log.objects(".data")).isEmpty();
+        StoredCluster drill = new StoredCluster("drill", log.directory);
+        assertThat(drill.restorer(DELETE_DELAY_MS).plan(order(before)).incomplete()).isZero();
+    }
+
+    @Test
     void theUndeletedRecordsOutliveTheTopicFromWhichTheyCame() throws IOException {
         byte[] records = upload(2);
         TopicId entry = shorten(WRONG);
@@ -291,6 +315,23 @@ class KeptObjectsTest {
         log.reconfigure(configs);
         log.pass(UPLOAD_MS);
         return log.image().kept().retentionOf(TOPIC).orElseThrow().id();
+    }
+
+    /** Does the work of an undeleted topic's leader, which the fixture does not host. */
+    private void handOverAll(TopicId source, TopicId entry) throws IOException {
+        TopicIdPartition from = new TopicIdPartition(source, 0);
+        RemoteLog all = log.image().remote().of(from);
+        Manifest manifest = new StoredCluster("cluster", log.directory).objects.manifest(from, all.version());
+        log.directory.put(
+                Keys.directory("cluster", new TopicIdPartition(entry, 0)) + manifest.name(),
+                ObjectStore.Content.of(RemoteFormat.encode(manifest)));
+        new Loans.Loan(TOPIC, entry).store(log.directory, "cluster");
+        int epoch = log.image().topic(source).orElseThrow().partitions().getFirst().leaderEpoch();
+        var next = new RemoteLog.Version(all.version().sequence() + 1, epoch, 0);
+        var none = new RemoteLog(all.end(), all.end(), -1, 0, -1, 0, next, RemoteLog.Oldest.NONE);
+        log.apply(
+                new MetadataCommand.CommitRemote(
+                        List.of(new RemoteChange.Kept(new RemoteChange.Uploaded(from, none), entry, all))));
     }
 
     private void delete() {

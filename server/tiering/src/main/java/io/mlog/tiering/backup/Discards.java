@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -66,7 +67,11 @@ final class Discards {
         }
         Loans loans = Loans.of(store, objects.cluster());
         Set<TopicId> affected = new HashSet<>(ids);
-        ids.forEach(id -> affected.addAll(loans.lendersOf(id)));
+        for (TopicId id : ids) {
+            affected.addAll(loans.lendersOf(id));
+            // The source of a retention entry is no lender if it had borrowed the objects itself.
+            affected.add(Objects.requireNonNull(saved.kept().discarded().get(id)).source());
+        }
         for (Loans.Loan loan : loans.all()) {
             if (ids.contains(loan.lender())) {
                 affected.add(loan.borrower());
