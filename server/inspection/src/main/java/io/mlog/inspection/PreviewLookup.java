@@ -99,7 +99,11 @@ final class PreviewLookup {
                 }
             }
         }
-        return new PreviewChanges.Response(effects, ofSettings(), restricted);
+        // These sentences state the present values of the cluster's settings.
+        boolean seesSettings =
+                caller.may(Operation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+        restricted |= !seesSettings && !request.settings().isEmpty();
+        return new PreviewChanges.Response(effects, seesSettings ? ofSettings() : List.of(), restricted);
     }
 
     private void deletion(TopicImage topic) {

@@ -14,6 +14,7 @@ import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.ConfigEntry;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
@@ -125,6 +126,18 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
 
     private MemoryLog log(TopicPartition partition) {
         return logs.computeIfAbsent(partition, MemoryLog::new);
+    }
+
+    @Override
+    public List<ConfigEntry> topicConfigs(TopicImage topic) {
+        return List.of(
+                new ConfigEntry(
+                        "retention.ms",
+                        "1000",
+                        ConfigEntry.Source.DEFAULT,
+                        false,
+                        ConfigEntry.Type.LONG,
+                        ""));
     }
 
     @Override

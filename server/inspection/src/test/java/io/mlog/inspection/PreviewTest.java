@@ -91,6 +91,15 @@ class PreviewTest {
                 .isEqualTo(nothing);
     }
 
+    @Test
+    void theEffectsOfSettingsNeedThePermissionToDescribeThem() {
+        Request lower = Request.ofSettings(Optional.empty(), Map.of("retention-ms", Optional.of("7")));
+        assertThat(preview(lower, Caller.UNRESTRICTED).settings()).isNotEmpty();
+
+        assertThat(preview(lower, new FakeCaller((_, _, _) -> false)))
+                .isEqualTo(new Response(List.of(), List.of(), true));
+    }
+
     private static Request alter(String config, String value) {
         return Request.of(
                 new AlterTopic.Request("orders", OptionalInt.empty(), Map.of(config, Optional.of(value))));
