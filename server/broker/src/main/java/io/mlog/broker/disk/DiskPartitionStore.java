@@ -480,7 +480,9 @@ public final class DiskPartitionStore implements PartitionStore {
     @Override
     public void delete(Partition partition, boolean reassigned) throws IOException {
         TopicId id = partition.topicId();
-        if (!reassigned && (latest.kept().topic(id).isPresent() || latest.topic(id).isPresent())) {
+        boolean mayBeUndeleted =
+                latest.level() >= MetadataLevel.KEPT_TOPICS && latest.topic(id).isPresent();
+        if (!reassigned && (latest.kept().topic(id).isPresent() || mayBeUndeleted)) {
             // The producer state is saved with the log, so it is released afterwards.
             deleted.keep(latest, partition);
             partition.maintenance().releaseProducers();
