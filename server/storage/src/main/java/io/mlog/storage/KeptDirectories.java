@@ -64,6 +64,11 @@ public final class KeptDirectories {
         return store.exists(path(partition));
     }
 
+    /** Whether the directory exists, and no {@link #drop} of it has begun. */
+    public boolean hasWhole(TopicIdPartition partition) {
+        return store.exists(path(partition).resolve(PartitionName.FILE));
+    }
+
     /** All partitions that have a kept directory. Costs one listing of the data directory. */
     public List<TopicIdPartition> list() throws IOException {
         List<TopicIdPartition> all = new ArrayList<>();
@@ -154,6 +159,17 @@ public final class KeptDirectories {
         if (!partitions.isEmpty()) {
             directories.syncRoot();
         }
+    }
+
+    /**
+     * Deletes directories that an undeletion may still ask for. Their name files go first, so that
+     * the rest of an interrupted deletion does not count as a complete log.
+     */
+    public synchronized void drop(Collection<TopicIdPartition> partitions) throws IOException {
+        for (TopicIdPartition each : partitions) {
+            store.delete(path(each).resolve(PartitionName.FILE));
+        }
+        delete(partitions);
     }
 
     /** Turns a kept directory into one that is set aside, which never expires. */

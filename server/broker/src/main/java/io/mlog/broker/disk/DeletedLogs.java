@@ -59,7 +59,7 @@ public final class DeletedLogs {
             throws IOException {
         TopicIdPartition id = new TopicIdPartition(topic.id(), last.partition());
         try {
-            if (kept.has(id)) {
+            if (kept.hasWhole(id)) {
                 KeptLog log = kept.describe(id);
                 found.add(
                         new KeptReplica(

@@ -82,7 +82,7 @@ final class KeptSpace {
                     && freedBytes < wantedBytes
                     && spared.getOrDefault(entry.id(), Long.MIN_VALUE) <= files.uptimeMs()) {
                 long bytes = sizeBytes(directories);
-                kept.delete(directories);
+                kept.drop(directories);
                 freedBytes += bytes;
                 dropped = true;
                 LOG.warn(

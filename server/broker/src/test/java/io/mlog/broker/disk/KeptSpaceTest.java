@@ -9,6 +9,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.file.PartitionName;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Kept data never takes the space that records need. */
@@ -96,6 +97,22 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
         DeletedLogs logs = new DeletedLogs(directory, 1);
         assertThatThrownBy(() -> logs.prepare(metadata.image(), topic(1).topicId()))
                 .hasMessageContaining("dropped to free disk space");
+    }
+
+    @Test
+    void aLogWhoseDropWasInterruptedIsNotOfferedAsComplete() throws IOException {
+        var _ = KeptSpace.of(directory, metadata::image);
+        fill(1, 100);
+        hosted(ORDERS).log().roll();
+        append(0);
+        delete();
+        disk.faults().failDeletions(file -> file.toString().endsWith("100.log"));
+        disk.faults().capacityBytes(disk.usedBytes());
+
+        directory.diskSpace().measure();
+
+        assertThat(directory.kept().describe(topic(1)).startOffset()).isEqualTo(100);
+        assertThat(new DeletedLogs(directory, 1).list(metadata.image(), Set.of())).isEmpty();
     }
 
     @Test
