@@ -240,6 +240,35 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         assertThat(directory.kept().list()).containsExactly(ID);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1,false", "0,true"})
+    void anUnusedLogIsDeletedOnlyIfTheReplicaHasItsLastEpoch(int copiedEpoch, boolean setAside)
+            throws IOException {
+        create("orders", ORDERS_ID, List.of(List.of(2, 1)));
+        append(1);
+        delete();
+        act();
+        disk.delete(directory.kept().path(ID).resolve("kept-state"));
+        change(new KeptStep.Undelete(ORDERS_ID, "orders", List.of(new KeptStep.Holders(List.of(2), 1))));
+        act();
+        append(copiedEpoch);
+
+        submit(new MetadataCommand.ReportLogs(2, 20, List.of(new MetadataCommand.LogReport(ID, decided().leaderEpoch(), copiedEpoch, 0, 1, 0))));
+        IsrProposal both =
+                new IsrProposal(
+                        decided().leaderEpoch(),
+                        decided().partitionEpoch(),
+                        List.of(new IsrMember(2, 20), new IsrMember(1, 10)));
+        submit(
+                new MetadataCommand.ChangePartitions(
+                        2, 20, List.of(new MetadataCommand.IsrChange(ID, both))));
+        act();
+
+        assertThat(directory.kept().list()).isEmpty();
+        assertThat(directories().stream().anyMatch(name -> name.contains(".unknown.")))
+                .isEqualTo(setAside);
+    }
+
     @Test
     void addedPartitionsHaveNoEpochFromBeforeTheUndeletion() throws IOException {
         createWithRecords();
