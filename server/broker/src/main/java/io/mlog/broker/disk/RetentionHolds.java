@@ -64,11 +64,25 @@ public final class RetentionHolds {
 
     /** Must be created before any log is opened. */
     public RetentionHolds(FeatureContext broker) {
-        this.brokerId = broker.self().brokerId();
-        this.directory = broker.directory();
-        this.hosted = broker.hosted();
-        this.metadata = broker.log()::image;
-        this.deletionMs = () -> broker.clock().limit(broker.clock().millis());
+        this(
+                broker.self().brokerId(),
+                broker.directory(),
+                broker.hosted(),
+                broker.log()::image,
+                () -> broker.clock().limit(broker.clock().millis()));
+    }
+
+    RetentionHolds(
+            int brokerId,
+            DataDirectory directory,
+            HostedPartitions hosted,
+            Supplier<MetadataImage> metadata,
+            LongSupplier deletionMs) {
+        this.brokerId = brokerId;
+        this.directory = directory;
+        this.hosted = hosted;
+        this.metadata = metadata;
+        this.deletionMs = deletionMs;
         directory.holdSegmentsOf(id -> holds(metadata.get(), id));
     }
 
@@ -212,7 +226,12 @@ public final class RetentionHolds {
                         }
                         return target;
                     });
-        } catch (NoSpaceException full) {
+        } catch (IOException failure) {
+            boolean full = failure instanceof NoSpaceException || directory.diskSpace().full();
+            // Without waiting segments, what has failed is the removal of erased records.
+            if (!full || waiting.isEmpty()) {
+                throw failure;
+            }
             LOG.warn(
                     "the disk is full, so these segments cannot be kept for an undeletion: {}",
                     waiting);
