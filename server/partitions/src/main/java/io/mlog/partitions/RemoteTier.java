@@ -40,6 +40,11 @@ public interface RemoteTier {
         return false;
     }
 
+    /** Whether the store keeps expired records of the partition below this offset. */
+    default boolean keepsBelow(TopicIdPartition partition, long offset) {
+        return false;
+    }
+
     /** Completes when {@link #log} shows the outcome. A change that does not apply is ignored. */
     CompletableFuture<Void> commit(RemoteChange change);
 

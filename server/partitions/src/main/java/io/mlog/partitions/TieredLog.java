@@ -224,7 +224,8 @@ public final class TieredLog {
         }
         return tier().commit(change)
                 .handle((done, failure) -> {
-                    if (remote().start() < change.start()) {
+                    if (remote().start() < change.start()
+                            || tier().keepsBelow(id(), change.start())) {
                         throw failure == null
                                 ? new MlogException(
                                         ErrorCode.NOT_LEADER,

@@ -2,6 +2,7 @@ package io.mlog.tiering;
 
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
@@ -157,6 +158,13 @@ public final class Tiering implements Feature, RemoteTier {
     @Override
     public boolean keepsExpired(TopicId topic) {
         return pointers.keeperOf(topic) != null;
+    }
+
+    @Override
+    public boolean keepsBelow(TopicIdPartition partition, long offset) {
+        KeptTopic entry = pointers.keeperOf(partition.topicId());
+        RemoteLog kept = entry == null ? null : entry.remote().get(partition.partition());
+        return kept != null && !kept.isEmpty() && kept.start() < offset;
     }
 
     @Override

@@ -194,6 +194,19 @@ class KeptObjectsTest {
     }
 
     @Test
+    void deleteRecordsFailsIfItCouldNotRemoveWhatWasKept() throws IOException {
+        upload(2);
+        shorten(WRONG);
+        log.rejectsCommands = true;
+
+        var deleted = log.records.deleteRecords(TieredPartition.NAME, 2, 1000);
+        log.pass(1000);
+
+        assertThat(deleted).isCompletedExceptionally();
+        assertThat(deleted.exceptionNow()).hasMessageContaining("not recorded in the metadata");
+    }
+
+    @Test
     void discardingARetentionEntryDeletesItsObjectsButNoLiveOne() throws IOException {
         upload(2);
         OptionalLong before = newestBackup();

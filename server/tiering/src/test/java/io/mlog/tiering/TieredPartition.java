@@ -93,6 +93,7 @@ final class TieredPartition implements MetadataLog {
     final MemoryFileStore files = new MemoryFileStore(timer::millis);
     final Partition partition;
     final List<Partition> others = new ArrayList<>();
+    boolean rejectsCommands;
     final LocalRecords records;
 
     /** The keys that were read, in order. */
@@ -463,6 +464,10 @@ final class TieredPartition implements MetadataLog {
 
     @Override
     public CompletableFuture<CommandResult> submit(MetadataCommand command) {
+        if (rejectsCommands) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(ErrorCode.NOT_CONTROLLER, "there is no controller"));
+        }
         return CompletableFuture.completedFuture(apply(command));
     }
 

@@ -1,8 +1,6 @@
 package io.mlog.core.metadata;
 
 import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
-import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_BYTES;
-import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_MS;
 
 import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -88,14 +86,10 @@ public final class DeletionProtection {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : image.topicsInOrder()) {
             if (covers(image, topic)) {
-                RetentionPolicy next = RetentionPolicy.of(changed, topic);
-                RetentionPolicy kept = next.atLeast(RetentionPolicy.of(image, topic));
-                if (kept.ms() != next.ms()) {
-                    records.add(new ConfigChanged(topic.name(), RETENTION_MS, Long.toString(kept.ms())));
-                }
-                if (kept.bytes() != next.bytes()) {
-                    records.add(new ConfigChanged(topic.name(), RETENTION_BYTES, Long.toString(kept.bytes())));
-                }
+                RetentionPolicy.of(changed, topic)
+                        .configsFor(RetentionPolicy.of(image, topic))
+                        .forEach((name, value) ->
+                                records.add(new ConfigChanged(topic.name(), name, value)));
             }
         }
         return List.copyOf(records);

@@ -94,7 +94,22 @@ final class KeptDecider {
                                     Map.of());
             records.add(new KeptChanged(kept.id(), kept));
         }
+        if (RetentionPolicy.byDefault(after).isShorterThan(RetentionPolicy.byDefault(before))) {
+            after.kept().topics().values().stream()
+                    .filter(kept -> kept.cause() instanceof KeptTopic.Deletion)
+                    .map(kept -> new KeptChanged(kept.id(), keepingLimits(kept, before, after)))
+                    .forEach(records::add);
+        }
         return List.copyOf(records);
+    }
+
+    /** Otherwise a lower default would remove a deleted topic's records as soon as it is back. */
+    private static KeptTopic keepingLimits(
+            KeptTopic kept, MetadataImage before, MetadataImage after) {
+        var topic = new TopicImage(kept.name(), kept.id(), kept.partitions(), kept.configs());
+        Map<String, String> configs = new HashMap<>(kept.configs());
+        configs.putAll(RetentionPolicy.of(after, topic).configsFor(RetentionPolicy.of(before, topic)));
+        return kept.withConfigs(configs);
     }
 
     /** The topics, as they were before, whose retention is shorter afterwards. */

@@ -210,6 +210,17 @@ class KeptTopicsTest {
     }
 
     @Test
+    void aDefaultThatIsLoweredWhileATopicIsDeletedDoesNotApplyWhenItIsBack() {
+        delete("t");
+        set("retention-bytes", "30");
+
+        step(undelete(id, "t", 1));
+
+        assertThat(RetentionPolicy.of(cluster.image(), cluster.topic("t")))
+                .isEqualTo(new RetentionPolicy(5000, -1));
+    }
+
+    @Test
     void aRestartWithALowerRetentionKeepsRecordsButAnUpgradeDoesNot() {
         cluster = Commands.clusterOf(3, MetadataLevel.LINKS).withTopic(1, 2, 3);
         done(new MetadataCommand.RaiseLevel(MetadataLevel.KEPT_TOPICS));

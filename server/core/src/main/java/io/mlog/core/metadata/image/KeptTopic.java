@@ -91,6 +91,10 @@ public record KeptTopic(
         return new KeptTopic(id, name, other, index, sinceMs, configs, partitions, remote);
     }
 
+    public KeptTopic withConfigs(Map<String, String> other) {
+        return new KeptTopic(id, name, cause, index, sinceMs, other, partitions, remote);
+    }
+
     public KeptTopic withRemote(Map<Integer, RemoteLog> logs) {
         return new KeptTopic(id, name, cause, index, sinceMs, configs, partitions, logs);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The limits by which retention deletes a topic's records. Metadata rules read it, so a change
@@ -54,6 +55,18 @@ public record RetentionPolicy(long ms, long bytes) {
         return new RetentionPolicy(
                 isBelow(ms, other.ms) ? other.ms : ms,
                 isBelow(bytes, other.bytes) ? other.bytes : bytes);
+    }
+
+    /** The topic configs that raise these limits to the former ones, where they are lower. */
+    public Map<String, String> configsFor(RetentionPolicy former) {
+        Map<String, String> configs = new TreeMap<>();
+        if (isBelow(ms, former.ms)) {
+            configs.put(TopicConfigs.RETENTION_MS, Long.toString(former.ms));
+        }
+        if (isBelow(bytes, former.bytes)) {
+            configs.put(TopicConfigs.RETENTION_BYTES, Long.toString(former.bytes));
+        }
+        return configs;
     }
 
     private static long limit(MetadataImage image, Map<String, String> configs, String config) {
