@@ -71,8 +71,8 @@ final class TierMutants {
                 new Mutant(
                         "the collector judges in the present metadata",
                         TIERING + "backup/Collector.java",
-                        "RemoteLog remote = horizon.remote().of(name);",
-                        "RemoteLog remote = log.image().remote().of(name);",
+                        "RemoteLog remote = StoredTopics.logOf(horizon, name);",
+                        "RemoteLog remote = StoredTopics.logOf(log.image(), name);",
                         TierScenarios.COLLECTION,
                         50),
                 new Mutant(

@@ -21,7 +21,7 @@ public record RescuedRange(long startOffset, long endOffset, int lastEpoch, long
             if (joined.isEmpty() || joined.getLast().endOffset < next.startOffset) {
                 joined.add(next);
             } else {
-                RescuedRange last = joined.removeLast();
+                RescuedRange last = joined.remove(joined.size() - 1);
                 joined.add(
                         new RescuedRange(
                                 last.startOffset,
