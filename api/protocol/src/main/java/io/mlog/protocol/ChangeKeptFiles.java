@@ -16,15 +16,18 @@ public final class ChangeKeptFiles {
      * The request. Repeating it changes nothing.
      *
      * @param index the broker first acts on the metadata up to this index
+     * @param copy ranges of the prepared retention entry, which their holders first copy
      * @param discard an entry is ignored unless the broker has set it aside under that name
      */
     public record Request(
             long index,
             @OmitDefault List<TopicId> prepare,
+            @OmitDefault List<Copy> copy,
             @OmitDefault List<DiscardDeletedTopics.Entry> discard)
             implements RpcRequest<Response> {
         public Request {
             prepare = List.copyOf(prepare);
+            copy = List.copyOf(copy);
             discard = List.copyOf(discard);
         }
 
@@ -33,6 +36,14 @@ public final class ChangeKeptFiles {
             return Response.class;
         }
     }
+
+    /**
+     * Offsets that one broker lacks and another has kept.
+     *
+     * @param holder the ID of the broker that copies them; other brokers ignore this range
+     * @param source the ID of the broker that has them
+     */
+    public record Copy(int partition, int holder, int source, long startOffset, long endOffset) {}
 
     /**
      * The change is durable.

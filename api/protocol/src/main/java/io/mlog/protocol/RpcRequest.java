@@ -56,6 +56,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 UndeleteTopic.Request,
                 ChangeKeptFiles.Request,
                 SurveyKeptFiles.Request,
+                ReadKeptFiles.Request,
                 DescribeBalance.Request,
                 DescribeClock.Request,
                 DescribeCluster.Request,

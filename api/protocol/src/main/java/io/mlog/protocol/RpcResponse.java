@@ -51,6 +51,7 @@ public sealed interface RpcResponse extends Message
                 UndeleteTopic.Response,
                 ChangeKeptFiles.Response,
                 SurveyKeptFiles.Response,
+                ReadKeptFiles.Response,
                 DescribeBalance.Response,
                 DescribeClock.Response,
                 DescribeCluster.Response,

@@ -92,6 +92,7 @@ import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.protocol.ReadReplica;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RecopyLink;
@@ -239,7 +240,10 @@ final class RpcAccess {
             case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
             // The log names every topic, group and user, and contains the audit lines.
             case DescribeDiagnostics.Request _ -> caller.requireCluster(ALTER);
-            case ReadReplica.Request _, SurveyKeptFiles.Request _, ChangeKeptFiles.Request _ ->
+            case ReadReplica.Request _,
+                    SurveyKeptFiles.Request _,
+                    ReadKeptFiles.Request _,
+                    ChangeKeptFiles.Request _ ->
                     caller.requireCluster(CLUSTER_ACTION);
             case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);

@@ -3,6 +3,7 @@ package io.mlog.rpc;
 import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.UndeleteTopic;
 
@@ -28,6 +29,9 @@ record UndeleteHandler(UndeleteService service) {
                 SurveyKeptFiles.Request.class,
                 (request, call) ->
                         call.continueWhenDone(service.survey(request), call::answerIfRoom));
+        requests.on(
+                ReadKeptFiles.Request.class,
+                (request, call) -> call.continueWhenDone(service.read(request), call::answerIfRoom));
         requests.on(
                 ChangeKeptFiles.Request.class,
                 (request, call) ->

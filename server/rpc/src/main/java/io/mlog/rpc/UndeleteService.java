@@ -3,6 +3,7 @@ package io.mlog.rpc;
 import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.UndeleteTopic;
 import io.mlog.services.Caller;
@@ -26,6 +27,8 @@ public interface UndeleteService {
             DiscardDeletedTopics.Request request, Caller caller);
 
     CompletableFuture<SurveyKeptFiles.Response> survey(SurveyKeptFiles.Request request);
+
+    CompletableFuture<ReadKeptFiles.Response> read(ReadKeptFiles.Request request);
 
     CompletableFuture<ChangeKeptFiles.Response> change(ChangeKeptFiles.Request request);
 }

@@ -1,7 +1,10 @@
 package io.mlog.services;
 
 import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.kept.ReturnPlan;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +15,23 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface KeptFiles {
     /**
+     * Whole batches of one segment, from the start of their array.
+     *
+     * @param nextPosition where the segment continues, or 0
+     */
+    record Chunk(ByteBuffer batches, int nextPosition, long newestMs) {}
+
+    /**
      * The logs with these IDs. An empty set gives all logs, but only the sizes of those that were
      * set aside.
      */
     CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids);
+
+    /** Copies the ranges of a retention entry whose holder is this broker. */
+    CompletableFuture<Void> copy(TopicId id, List<ReturnPlan.Copy> copies);
+
+    /** Reads a retention entry's batches for another broker's {@link #copy}, without waiting. */
+    CompletableFuture<Chunk> read(TopicIdPartition partition, long offset, int position);
 
     /** Makes the logs with this ID ready to be opened as a topic. It loses no record. */
     CompletableFuture<Void> prepare(TopicId id);

@@ -65,6 +65,11 @@ public record KeptState(
                 Math.max(startOffset, offset), durable, committedOffset, exactEpoch, outsideIsr);
     }
 
+    public KeptState startingAtMost(long offset) {
+        return new KeptState(
+                Math.min(startOffset, offset), durable, committedOffset, exactEpoch, outsideIsr);
+    }
+
     /** The state of a replica that was not in the last ISR. */
     public KeptState leftIsr() {
         return new KeptState(startOffset, durable, committedOffset, exactEpoch, true);

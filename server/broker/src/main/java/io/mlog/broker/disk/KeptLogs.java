@@ -9,7 +9,6 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.services.Feature;
-import io.mlog.services.KeptFiles;
 import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
@@ -20,7 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 
 /** Serves this broker's kept logs to undeletions, on a thread that exists only while it has work. */
-public final class KeptLogs implements Feature, KeptFiles {
+public final class KeptLogs implements Feature {
     private static final int MAX_WAITING = 1000;
     private static final long MEASURE_MS = 30_000;
 
@@ -59,12 +58,10 @@ public final class KeptLogs implements Feature, KeptFiles {
         }
     }
 
-    @Override
     public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
         return whenCurrent(image -> deleted.list(image, ids));
     }
 
-    @Override
     public CompletableFuture<Void> prepare(TopicId id) {
         return whenCurrent(image -> {
                     space.spare(id);
@@ -72,11 +69,6 @@ public final class KeptLogs implements Feature, KeptFiles {
                     return id;
                 })
                 .thenAccept(_ -> {});
-    }
-
-    @Override
-    public CompletableFuture<Void> discard(TopicId id) {
-        return CompletableFuture.completedFuture(null);
     }
 
     /** A broker that has not acted on a deletion yet would report that it has no log. */

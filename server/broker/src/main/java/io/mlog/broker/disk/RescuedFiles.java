@@ -1,12 +1,14 @@
 package io.mlog.broker.disk;
 
 import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.services.Feature;
 import io.mlog.services.KeptFiles;
 import io.mlog.services.Workers.OnFailure;
@@ -29,9 +31,10 @@ import java.util.stream.Stream;
 public final class RescuedFiles implements Feature, KeptFiles {
     private static final int MAX_WAITING = 100;
 
-    private final KeptFiles deleted;
+    private final KeptLogs deleted;
     private final Supplier<MetadataImage> metadata;
     private final RetentionHolds holds;
+    private final RetentionCopies copies;
     private final SetAsideTopics setAside;
     private final Executor shortReads;
 
@@ -44,10 +47,11 @@ public final class RescuedFiles implements Feature, KeptFiles {
      * @param deleted the logs of deleted topics. It is called first, because it waits until the
      *     broker has acted on its metadata.
      */
-    public RescuedFiles(FeatureContext broker, KeptFiles deleted, RetentionHolds holds) {
+    public RescuedFiles(FeatureContext broker, KeptLogs deleted, RetentionHolds holds) {
         this.deleted = deleted;
         this.metadata = broker.log()::image;
         this.holds = holds;
+        this.copies = new RetentionCopies(broker, holds);
         this.setAside = new SetAsideTopics(broker.self().brokerId(), broker.directory(), metadata);
         this.shortReads = broker.scans();
         this.longReads = broker.workers().bounded("mlog-undelete", 1, MAX_WAITING, OnFailure.LOG);
@@ -95,6 +99,17 @@ public final class RescuedFiles implements Feature, KeptFiles {
     }
 
     @Override
+    public CompletableFuture<Void> copy(TopicId id, List<ReturnPlan.Copy> ranges) {
+        return deleted.prepare(id).thenCompose(_ -> run(() -> copies.copy(id, ranges)));
+    }
+
+    /** It does not wait for this broker's own copies, so two brokers can copy from each other. */
+    @Override
+    public CompletableFuture<Chunk> read(TopicIdPartition partition, long offset, int position) {
+        return on(shortReads, () -> copies.read(partition, offset, position));
+    }
+
+    @Override
     public CompletableFuture<Void> prepare(TopicId id) {
         return deleted.prepare(id)
                 .thenCompose(_ -> {
@@ -111,7 +126,7 @@ public final class RescuedFiles implements Feature, KeptFiles {
 
     @Override
     public CompletableFuture<Void> discard(TopicId id) {
-        return deleted.discard(id).thenCompose(_ -> run(() -> setAside.discard(id)));
+        return run(() -> setAside.discard(id));
     }
 
     private CompletableFuture<Void> run(DescriptorWait.Action<IOException> work) {

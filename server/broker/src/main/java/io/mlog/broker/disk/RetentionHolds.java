@@ -16,6 +16,7 @@ import io.mlog.partitions.Partition;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.rescue.HeldCopy;
 import io.mlog.storage.rescue.HeldLog;
 import io.mlog.storage.rescue.RescuedRange;
 import java.io.IOException;
@@ -196,6 +197,37 @@ public final class RetentionHolds {
         if (!complete.contains(target) && log.complete(outcomes)) {
             complete.add(target);
         }
+    }
+
+    HeldCopy copyOf(TopicIdPartition target) throws IOException {
+        return new HeldCopy(directory, log(retention(target), target.partition()));
+    }
+
+    /** Runs a step of a copy, unless the entry was undeleted or discarded meanwhile. */
+    void change(TopicIdPartition target, HeldCopy.Change change) throws IOException {
+        lock.lock();
+        try {
+            directory
+                    .kept()
+                    .exclusively(() -> {
+                        KeptTopic entry = retention(target);
+                        int index = target.partition();
+                        complete.remove(target);
+                        change.apply(
+                                limits((KeptTopic.Retention) entry.cause(), index, live(entry, index)));
+                        return target;
+                    });
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private KeptTopic retention(TopicIdPartition target) throws IOException {
+        return metadata.get()
+                .kept()
+                .topic(target.topicId())
+                .filter(entry -> entry.cause() instanceof KeptTopic.Retention)
+                .orElseThrow(() -> new IOException("no retention entry has the ID " + target.topicId()));
     }
 
     private void collect(MetadataImage image, KeptTopic entry) throws IOException {

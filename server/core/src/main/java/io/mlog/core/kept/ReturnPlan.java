@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the logs from which kept records come back, and states what does not come back. */
-public record ReturnPlan(List<Partition> partitions) {
+public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
     /** Stands for an end offset that nobody knows. */
     public static final long UNKNOWN = -1;
 
@@ -25,6 +26,9 @@ public record ReturnPlan(List<Partition> partitions) {
      * @param to may be {@link #UNKNOWN}
      */
     public record Range(long from, long to) {}
+
+    /** Offsets that a holder first copies from another broker. Several sources can have them. */
+    public record Copy(int partition, int holder, int source, long from, long to) {}
 
     /**
      * The plan of one partition.
@@ -61,15 +65,20 @@ public record ReturnPlan(List<Partition> partitions) {
             count = Math.max(count, numbers.stream().reduce(-1, Math::max) + 1);
         }
         List<Partition> partitions = new ArrayList<>();
+        List<Copy> copies = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             List<KeptReplica> logs = byPartition.getOrDefault(i, List.of());
             RemoteLog stored = remote.getOrDefault(i, RemoteLog.NONE);
+            if (kept != null && kept.cause() instanceof KeptTopic.Retention) {
+                partitions.add(ofRetention(logs, stored, unreachable, copies));
+                continue;
+            }
             partitions.add(
                     kept != null && kept.cause() instanceof KeptTopic.Deletion && i < former.size()
                             ? ofDeleted(former.get(i), logs, stored, unreachable)
                             : ofPieces(logs, stored, unreachable));
         }
-        return new ReturnPlan(partitions);
+        return new ReturnPlan(partitions, copies);
     }
 
     /** Whether every committed record is known to come back now. */
@@ -132,8 +141,60 @@ public record ReturnPlan(List<Partition> partitions) {
     }
 
     /**
+     * Joins the brokers' ranges if more comes back that way. The broker with the newest records
+     * copies the others, because its live log has the outcome of the last transactions.
+     */
+    private static Partition ofRetention(
+            List<KeptReplica> logs, RemoteLog stored, Set<Integer> away, List<Copy> copies) {
+        Partition alone = ofPieces(logs, stored, away);
+        if (alone.missing.isEmpty() || logs.isEmpty()) {
+            return alone;
+        }
+        KeptReplica newest =
+                Collections.max(
+                        logs,
+                        Comparator.comparingLong(KeptReplica::endOffset)
+                                .thenComparingLong(log -> size(ranges(logsOf(log.brokerId(), logs)))));
+        int holder = newest.brokerId();
+        List<Range> own = ranges(logsOf(holder, logs));
+        List<KeptReplica> all = new ArrayList<>(logsOf(holder, logs));
+        for (KeptReplica log : logs) {
+            for (Range range : lacking(log, ranges(all))) {
+                all.add(log.part(holder, range.from, range.to));
+            }
+        }
+        Partition joined = ofPieces(all, stored, away);
+        if (size(joined.missing) >= size(alone.missing)) {
+            return alone;
+        }
+        long first = firstUsable(ranges(all), stored);
+        for (KeptReplica log : logs) {
+            for (Range range : lacking(log, own)) {
+                if (range.from >= first) {
+                    copies.add(new Copy(log.partition(), holder, log.brokerId(), range.from, range.to));
+                }
+            }
+        }
+        return joined;
+    }
+
+    /** The offsets of a log that are in none of the ranges. */
+    private static List<Range> lacking(KeptReplica log, List<Range> ranges) {
+        return uncovered(
+                new Range(log.startOffset(), log.endOffset()),
+                ranges.stream().filter(range -> range.from < log.endOffset()).toList());
+    }
+
+    private static List<Range> ranges(List<KeptReplica> logs) {
+        return logs.stream()
+                .map(log -> new Range(log.startOffset(), log.endOffset()))
+                .sorted(Comparator.comparingLong(Range::from))
+                .toList();
+    }
+
+    /**
      * Brokers can have kept different ranges, and several each. Those of the broker with the most
-     * offsets come back.
+     * offsets come back. Data that was set aside can have diverged, so it is never joined.
      */
     private static Partition ofPieces(List<KeptReplica> logs, RemoteLog stored, Set<Integer> away) {
         Map<Integer, List<Range>> byBroker = new TreeMap<>();

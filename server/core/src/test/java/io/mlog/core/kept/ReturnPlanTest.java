@@ -2,6 +2,7 @@ package io.mlog.core.kept;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.kept.ReturnPlan.Copy;
 import io.mlog.core.kept.ReturnPlan.Range;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -27,6 +28,17 @@ class ReturnPlanTest {
                     Map.of(),
                     List.of(new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2), 1, 0, 0)),
                     Map.of());
+
+    private static final KeptTopic SHORTENED =
+            DELETED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED));
+
+    /** The store has the offsets 10 to 49. */
+    private static final KeptTopic TIERED =
+            SHORTENED.withRemote(
+                    Map.of(
+                            0,
+                            new RemoteLog(
+                                    10, 50, -1, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE)));
 
     @Test
     void theFormerLeaderReturnsExactlyTheCommittedRecords() {
@@ -89,19 +101,13 @@ class ReturnPlanTest {
 
         assertThat(first(plan).holders().brokers()).containsExactly(2, 3);
         assertThat(first(plan).missing()).containsExactly(new Range(0, 5), new Range(40, 50));
+        assertThat(plan.copies()).as("data that was set aside is never joined").isEmpty();
     }
 
     @Test
     void aLocalLogNeverHidesRemoteRecords() {
-        RemoteLog stored =
-                new RemoteLog(
-                        10, 50, -1, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE);
-        KeptTopic kept =
-                DELETED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED))
-                        .withRemote(Map.of(0, stored));
-        List<KeptReplica> found = List.of(piece(1, 0, 45), piece(2, 5, 20), piece(2, 40, 60));
-
-        ReturnPlan.Partition plan = first(ReturnPlan.of(kept, found, Set.of()));
+        ReturnPlan.Partition plan =
+                first(retention(TIERED, piece(1, 0, 45), piece(2, 5, 20), piece(2, 40, 60)));
 
         assertThat(plan.holders().brokers()).containsExactly(2);
         assertThat(plan.offsets()).isEqualTo(new Range(10, 60));
@@ -121,6 +127,45 @@ class ReturnPlanTest {
 
         assertThat(plan.offsets()).isEqualTo(new Range(10, 60));
         assertThat(plan.missing()).containsExactly(new Range(0, 10));
+    }
+
+    @Test
+    void theBrokerWithTheNewestRecordsCopiesWhatOthersHaveKept() {
+        ReturnPlan plan =
+                retention(
+                        SHORTENED,
+                        piece(1, 0, 40),
+                        piece(2, 30, 45),
+                        piece(3, 10, 20),
+                        piece(3, 50, 60));
+
+        assertThat(first(plan).holders().brokers()).containsExactly(3);
+        assertThat(first(plan).offsets()).isEqualTo(new Range(0, 60));
+        assertThat(first(plan).missing()).containsExactly(new Range(45, 50));
+        assertThat(plan.copies())
+                .containsExactly(
+                        new Copy(0, 3, 1, 0, 10), new Copy(0, 3, 1, 20, 40), new Copy(0, 3, 2, 30, 45));
+    }
+
+    @Test
+    void nothingIsCopiedIfNoMoreWouldComeBack() {
+        ReturnPlan alike = retention(SHORTENED, piece(1, 0, 40), piece(2, 0, 40), piece(3, 0, 30));
+        ReturnPlan stored = retention(TIERED, piece(1, 10, 45), piece(2, 45, 60));
+
+        assertThat(first(alike).holders().brokers()).containsExactly(1, 2);
+        assertThat(List.of(alike, stored)).allMatch(it -> it.isComplete() && it.copies().isEmpty());
+    }
+
+    @Test
+    void noRangeIsCopiedWhoseHoleWouldHideRemoteRecords() {
+        ReturnPlan plan = retention(TIERED, piece(1, 10, 20), piece(1, 40, 55), piece(2, 55, 60));
+
+        assertThat(plan.isComplete()).isTrue();
+        assertThat(plan.copies()).containsExactly(new Copy(0, 2, 1, 40, 55));
+    }
+
+    private static ReturnPlan retention(KeptTopic entry, KeptReplica... logs) {
+        return ReturnPlan.of(entry, List.of(logs), Set.of());
     }
 
     private static ReturnPlan deleted(Set<Integer> unreachable, KeptReplica... logs) {

@@ -1,12 +1,16 @@
 package io.mlog.features.undelete;
 
 import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles.Total;
 import io.mlog.services.KeptFiles;
@@ -30,9 +34,28 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
                 .thenApplyAsync(found -> response(request, found), worker);
     }
 
+    CompletableFuture<ReadKeptFiles.Response> read(ReadKeptFiles.Request request) {
+        var partition = new TopicIdPartition(request.topicId(), request.partition());
+        return files.read(partition, request.offset(), request.position())
+                .thenApply(chunk ->
+                        new ReadKeptFiles.Response(
+                                Bytes.of(chunk.batches().array(), 0, chunk.batches().limit()),
+                                chunk.nextPosition(),
+                                chunk.newestMs()));
+    }
+
     CompletableFuture<ChangeKeptFiles.Response> change(ChangeKeptFiles.Request request) {
+        List<ReturnPlan.Copy> copies =
+                request.copy().stream()
+                        .map(it ->
+                                new ReturnPlan.Copy(
+                                        it.partition(), it.holder(), it.source(), it.startOffset(), it.endOffset()))
+                        .toList();
         CompletableFuture<?> prepared = topics.actedOn(request.index(), METADATA_WAIT_MS);
         for (TopicId id : request.prepare()) {
+            if (!copies.isEmpty()) {
+                prepared = prepared.thenCompose(_ -> files.copy(id, copies));
+            }
             prepared = prepared.thenCompose(_ -> files.prepare(id));
         }
         return prepared.thenCompose(_ -> setAsideAmong(request.discard()))

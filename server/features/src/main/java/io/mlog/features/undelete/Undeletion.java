@@ -252,12 +252,18 @@ final class Undeletion {
         Set<Integer> holders = new TreeSet<>();
         plan.holders().forEach(each -> holders.addAll(each.brokers()));
         holders.removeAll(unreachable);
+        List<ChangeKeptFiles.Copy> copies =
+                plan.copies().stream()
+                        .map(it ->
+                                new ChangeKeptFiles.Copy(
+                                        it.partition(), it.holder(), it.source(), it.from(), it.to()))
+                        .toList();
         Map<Integer, String> failures =
                 brokers.change(
                                 image,
                                 holders,
                                 new ChangeKeptFiles.Request(
-                                        image.appliedIndex(), List.of(id), List.of()))
+                                        image.appliedIndex(), List.of(id), copies, List.of()))
                         .failures();
         if (!failures.isEmpty()) {
             Map.Entry<Integer, String> failure = failures.entrySet().iterator().next();

@@ -17,6 +17,7 @@ import io.mlog.model.TopicId;
 import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.UndeleteTopic;
 import io.mlog.rpc.UndeleteService;
@@ -150,6 +151,11 @@ public final class Undeletions implements Feature, UndeleteService {
     }
 
     @Override
+    public CompletableFuture<ReadKeptFiles.Response> read(ReadKeptFiles.Request request) {
+        return brokers.local().read(request);
+    }
+
+    @Override
     public CompletableFuture<ChangeKeptFiles.Response> change(ChangeKeptFiles.Request request) {
         return brokers.local().change(request);
     }
@@ -201,7 +207,7 @@ public final class Undeletions implements Feature, UndeleteService {
                 brokers.change(
                         image,
                         Brokers.all(image),
-                        new ChangeKeptFiles.Request(image.appliedIndex(), List.of(), setAside));
+                        new ChangeKeptFiles.Request(image.appliedIndex(), List.of(), List.of(), setAside));
         Set<TopicId> discarded = new HashSet<>();
         responses.received().values().forEach(each -> discarded.addAll(each.discarded()));
         for (DiscardDeletedTopics.Entry each : setAside) {

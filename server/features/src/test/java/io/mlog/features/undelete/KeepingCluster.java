@@ -1,6 +1,7 @@
 package io.mlog.features.undelete;
 
 import io.mlog.core.kept.KeptReplica;
+import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
@@ -17,6 +18,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
@@ -37,6 +39,8 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
     final Set<Integer> silent = new HashSet<>();
     final Set<Integer> failingToPrepare = new HashSet<>();
     final List<Integer> prepared = new ArrayList<>();
+    final List<ReturnPlan.Copy> copied = new ArrayList<>();
+    boolean failingToCopy;
     CommandAdmission admission = CommandAdmission.ALL;
 
     /** Whether commands are applied without a response, as when the controller fails. */
@@ -132,6 +136,21 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                                         .filter(log -> log.brokerId() == broker)
                                         .filter(log -> ids.isEmpty() || ids.contains(log.id()))
                                         .toList());
+                    }
+
+                    @Override
+                    public CompletableFuture<Void> copy(TopicId id, List<ReturnPlan.Copy> copies) {
+                        if (failingToCopy) {
+                            return failed(ErrorCode.STORAGE_ERROR, "the source has stopped");
+                        }
+                        copied.addAll(copies);
+                        return CompletableFuture.completedFuture(null);
+                    }
+
+                    @Override
+                    public CompletableFuture<Chunk> read(
+                            TopicIdPartition partition, long offset, int position) {
+                        throw new UnsupportedOperationException();
                     }
 
                     @Override

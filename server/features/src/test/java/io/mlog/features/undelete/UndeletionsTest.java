@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.kept.KeptReplica.Kind;
+import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
@@ -239,6 +241,31 @@ class UndeletionsTest {
         discard("old", cluster.image().kept().retentionOf(id).orElseThrow().id(), false);
 
         assertThat(cluster.image().kept().topics()).hasSize(2);
+    }
+
+    @Test
+    void aFailedCopyUndeletesNothingAndCanBeRepeated() {
+        TopicId source = cluster.create("orders", 1);
+        cluster.apply(
+                new MetadataCommand.SetTopicConfigs(
+                        "orders", List.of(new ConfigEdit.Put("retention.ms", "7"))));
+        TopicId id = cluster.image().kept().retentionOf(source).orElseThrow().id();
+        cluster.keep(id, "orders", Kind.RETENTION, 1);
+        cluster.files.add(new KeptReplica(2, id, "orders", 0, Kind.RETENTION, 10, 15, 15, true, 0, 50));
+        UndeleteTopic.Response plan = plan("orders");
+        assertThat(plan.warnings()).noneMatch(each -> each.contains("do not come back"));
+
+        cluster.failingToCopy = true;
+        assertFails(
+                ErrorCode.BROKER_NOT_AVAILABLE,
+                "the source has stopped",
+                () -> undelete(plan, plan.warnings()));
+        assertThat(cluster.image().topic(id)).isEmpty();
+
+        cluster.failingToCopy = false;
+        undelete(plan, plan.warnings());
+        assertThat(cluster.copied).containsExactly(new ReturnPlan.Copy(0, 2, 1, 0, 10));
+        assertThat(cluster.prepared).containsExactly(2);
     }
 
     @Test

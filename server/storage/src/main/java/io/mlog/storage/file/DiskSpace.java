@@ -117,7 +117,7 @@ public final class DiskSpace {
         long total = store.totalBytes(root);
         long usable = usableBytes();
         // With headroom, space is freed in the background before an append has to wait for that.
-        long headroom = Math.min(MAX_HEADROOM_BYTES, total / HEADROOM_SHARE);
+        long headroom = headroomBytes(total);
         if (reclaims() && usable <= marginBytes + headroom + wantedBytes) {
             usable = makeRoom(marginBytes + headroom + wantedBytes);
         }
@@ -135,6 +135,15 @@ public final class DiskSpace {
     /** Bytes that records may still use, measured now. */
     public long freeBytes() throws IOException {
         return Math.max(0, usableBytes() - marginBytes);
+    }
+
+    /** Bytes that can be written before kept data is dropped for space, measured now. */
+    public long spareBytes() throws IOException {
+        return freeBytes() - headroomBytes(capacity.totalBytes());
+    }
+
+    private static long headroomBytes(long totalBytes) {
+        return Math.min(MAX_HEADROOM_BYTES, totalBytes / HEADROOM_SHARE);
     }
 
     long usableBytes() throws IOException {

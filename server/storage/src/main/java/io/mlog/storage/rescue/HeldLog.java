@@ -73,11 +73,17 @@ public final class HeldLog {
      * Deletes the segments here that are beyond the limits, and the directory with the last one.
      */
     public void collect(List<Path> waiting, Limits limits) throws IOException {
-        Map<HeldSegment, Path> present = segments();
-        Map<HeldSegment, Path> all = new HashMap<>(present);
+        Map<HeldSegment, Path> offered = new HashMap<>();
         for (Path file : waiting) {
-            all.putIfAbsent(HeldSegment.of(file, HeldSegment.WAITING).orElseThrow(), file);
+            offered.putIfAbsent(HeldSegment.of(file, HeldSegment.WAITING).orElseThrow(), file);
         }
+        collect(offered, limits);
+    }
+
+    void collect(Map<HeldSegment, Path> offered, Limits limits) throws IOException {
+        Map<HeldSegment, Path> present = segments();
+        Map<HeldSegment, Path> all = new HashMap<>(offered);
+        all.putAll(present);
         List<HeldSegment> wanted = within(limits, all);
         List<HeldSegment> arriving = wanted.stream().filter(it -> !present.containsKey(it)).toList();
         if (!arriving.isEmpty() || wanted.size() < present.size()) {
@@ -94,6 +100,30 @@ public final class HeldLog {
         if (start > wanted.getFirst().baseOffset()) {
             kept.update(key, state -> state.startingAt(start));
         }
+    }
+
+    /** Stops hiding the offsets from {@code from} on, which another broker has kept. */
+    void reveal(long from, long to) throws IOException {
+        for (HeldSegment old : labeled()) {
+            long start = Math.max(from, old.baseOffset());
+            if (old.baseOffset() < to && start < old.startOffset()) {
+                var label =
+                        new HeldSegment(
+                                old.baseOffset(), start, old.endOffset(), old.lastEpoch(), old.newestMs());
+                store.rename(old.file(directory, LABEL), label.file(directory, LABEL));
+                store.syncDirectory(directory);
+            }
+        }
+        kept.update(key, state -> state.startingAtMost(from));
+    }
+
+    /** Whether the segments from {@code offset} on use up the size limit. */
+    boolean isFullFrom(long offset, Limits limits) throws IOException {
+        long bytes = 0;
+        for (HeldSegment segment : labeled()) {
+            bytes += segment.baseOffset() >= offset ? sizeBytes(log(segment)) : 0;
+        }
+        return bytes >= limits.bytes;
     }
 
     /** The offsets that the directory has from {@code floor} on. */
@@ -262,6 +292,14 @@ public final class HeldLog {
         }
     }
 
+    Path directory() {
+        return directory;
+    }
+
+    List<HeldSegment> labeled() throws IOException {
+        return inOrder(segments().keySet());
+    }
+
     /** The labeled segments that have arrived. */
     private Map<HeldSegment, Path> segments() throws IOException {
         Map<HeldSegment, Path> segments = new HashMap<>();
@@ -286,7 +324,7 @@ public final class HeldLog {
                 .toList();
     }
 
-    private Path log(HeldSegment segment) {
+    Path log(HeldSegment segment) {
         return new SegmentFiles(directory, segment.baseOffset()).log();
     }
 

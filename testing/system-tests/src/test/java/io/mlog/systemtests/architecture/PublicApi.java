@@ -52,7 +52,7 @@ final class PublicApi {
                     | model\\.(InternalTopic|ReplayGroups)
                     | protocol\\.(text\\..*|JsonErrors|JsonTree|RecordField)
                     | protocol\\.(AcceptCorruption|DescribeClock|ReadReplica)
-                    | protocol\\.(ChangeKeptFiles|SurveyKeptFiles)
+                    | protocol\\.(ChangeKeptFiles|ReadKeptFiles|SurveyKeptFiles)
                     | protocol\\.(ReportSlowDisk|ScrubReplicas)
                     | protocol\\.tls\\.(Pem|WrongPasswordException))(\\$.*)?
                     """,

@@ -21,7 +21,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -65,6 +67,58 @@ class RescuedRecordsTest {
 
             assertThat(numbers(address, "rescued")).isEqualTo(range(10, 30));
             assertThat(numbers(address, "orders")).isEqualTo(range(30, 32));
+        }
+    }
+
+    @Test
+    void theRangesFromBeforeAndAfterAReassignmentAreJoined() throws Exception {
+        try (TestCluster cluster = TestCluster.in(directory, 2)) {
+            cluster.nodes()
+                    .forEach(node -> cluster.node(node).flag("--retention-check-interval-ms", "50"));
+            cluster.start();
+            String address = cluster.node(1).address();
+            try (Admin admin = KafkaClients.admin(address);
+                    var committing = KafkaClients.producer(address, Map.of("transactional.id", "a"));
+                    var aborting = KafkaClients.producer(address, Map.of("transactional.id", "b"))) {
+                List<Integer> first = List.of(brokerId(admin, cluster.node(1)));
+                admin.createTopics(List.of(new NewTopic("orders", Map.of(0, first)))).all().get();
+                new Workload(address).write("orders", 0, 10);
+                int number = 10;
+                for (var producer : List.of(aborting, committing)) {
+                    producer.initTransactions();
+                    producer.beginTransaction();
+                    byte[] value = ByteBuffer.allocate(4).putInt(number++).array();
+                    producer.send(new ProducerRecord<>("orders", 0, null, value)).get();
+                }
+                set(admin, "retention.ms", "7");
+                awaitKeptSegment(cluster.node(1));
+
+                var move = new NewPartitionReassignment(List.of(brokerId(admin, cluster.node(2))));
+                admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(move))).all().get();
+                Await.until(
+                        LIMIT,
+                        "the reassignment",
+                        () -> !Files.exists(cluster.node(1).dataDir().resolve("orders-0")));
+                aborting.abortTransaction();
+                committing.commitTransaction();
+                new Workload(address).write("orders", 12, 20);
+                Await.until(
+                        LIMIT,
+                        "the removal of 20 records and 2 markers",
+                        () ->
+                                admin.listOffsets(Map.of(ORDERS, OffsetSpec.earliest()))
+                                                .partitionResult(ORDERS)
+                                                .get()
+                                                .offset()
+                                        == 22);
+                set(admin, "retention.ms", "-1");
+                deleteBefore(admin, 3);
+            }
+
+            undelete(address, "orders", "rescued");
+
+            assertThat(numbers(address, "rescued"))
+                    .isEqualTo(range(3, 20).stream().filter(number -> number != 10).toList());
         }
     }
 
@@ -142,6 +196,14 @@ class RescuedRecordsTest {
 
     private static void undelete(String address, String topic, String name) throws Exception {
         new Why(address).shell("mlog topic undelete %s --as %s".formatted(topic, name)).ok();
+    }
+
+    private static int brokerId(Admin admin, TestBroker broker) throws Exception {
+        return admin.describeCluster().nodes().get().stream()
+                .filter(node -> broker.address().endsWith(":" + node.port()))
+                .findAny()
+                .orElseThrow()
+                .id();
     }
 
     private static void deleteBefore(Admin admin, long offset) throws Exception {
