@@ -131,11 +131,15 @@ public final class RetentionHolds {
         }
     }
 
-    /** What this broker has of these retention entries. Reads no batch. */
+    /**
+     * What this broker has of these retention entries. An empty range marks the start of each live
+     * log that has lost records, which shows where the kept records should end. Reads no batch.
+     */
     List<KeptReplica> list(Collection<TopicId> ids) throws IOException {
+        List<KeptReplica> found = new ArrayList<>();
+        ids.forEach(id -> metadata.get().kept().topic(id).ifPresent(it -> addStarts(it, found)));
         step(false);
         MetadataImage image = metadata.get();
-        List<KeptReplica> found = new ArrayList<>();
         for (TopicIdPartition each : directory.kept().list()) {
             KeptTopic entry = image.kept().topics().get(each.topicId());
             if (ids.contains(each.topicId())
@@ -145,22 +149,46 @@ public final class RetentionHolds {
                 long floor = retention.floor(each.partition());
                 for (RescuedRange range : directory.kept().exclusively(() -> log.ranges(floor))) {
                     found.add(
-                            new KeptReplica(
-                                    brokerId,
-                                    entry.id(),
-                                    entry.name(),
+                            replica(
+                                    entry,
                                     each.partition(),
-                                    KeptReplica.Kind.RETENTION,
-                                    range.startOffset(),
-                                    range.endOffset(),
-                                    range.endOffset(),
-                                    true,
+                                    new ReturnPlan.Range(range.startOffset(), range.endOffset()),
                                     range.lastEpoch(),
                                     range.bytes()));
                 }
             }
         }
         return found;
+    }
+
+    private void addStarts(KeptTopic entry, List<KeptReplica> found) {
+        TopicImage source = metadata.get().topic(entry.source()).orElse(null);
+        if (source == null || !(entry.cause() instanceof KeptTopic.Retention retention)) {
+            return;
+        }
+        for (int i = 0; i < source.partitions().size(); i++) {
+            Partition live = live(entry, i);
+            long start = live == null ? 0 : live.tiered().startOffset();
+            if (start > retention.floor(i)) {
+                found.add(replica(entry, i, new ReturnPlan.Range(start, start), -1, 0));
+            }
+        }
+    }
+
+    private KeptReplica replica(
+            KeptTopic entry, int index, ReturnPlan.Range range, int lastEpoch, long bytes) {
+        return new KeptReplica(
+                brokerId,
+                entry.id(),
+                entry.name(),
+                index,
+                KeptReplica.Kind.RETENTION,
+                range.from(),
+                range.to(),
+                range.to(),
+                true,
+                lastEpoch,
+                bytes);
     }
 
     /** Makes each directory of the entry a complete log. Reads all batch headers. */

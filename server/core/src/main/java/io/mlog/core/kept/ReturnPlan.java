@@ -69,8 +69,14 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
         for (int i = 0; i < count; i++) {
             List<KeptReplica> logs = byPartition.getOrDefault(i, List.of());
             RemoteLog stored = remote.getOrDefault(i, RemoteLog.NONE);
-            if (kept != null && kept.cause() instanceof KeptTopic.Retention) {
-                partitions.add(ofRetention(logs, stored, unreachable, copies));
+            if (kept != null && kept.cause() instanceof KeptTopic.Retention retention) {
+                List<KeptReplica> withRecords =
+                        logs.stream().filter(log -> log.startOffset() < log.endOffset()).toList();
+                long removedEnd = logs.stream().mapToLong(KeptReplica::endOffset).max().orElse(0);
+                partitions.add(
+                        expecting(
+                                new Range(retention.floor(i), removedEnd),
+                                ofRetention(withRecords, stored, unreachable, copies)));
                 continue;
             }
             partitions.add(
@@ -176,6 +182,17 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
             }
         }
         return joined;
+    }
+
+    /** Also names the removed offsets before and after all that is kept, as after a full disk. */
+    private static Partition expecting(Range removed, Partition plan) {
+        List<Range> named = new ArrayList<>(plan.missing);
+        named.add(plan.offsets);
+        named.removeIf(range -> range.from >= removed.to);
+        List<Range> missing = new ArrayList<>(plan.missing);
+        missing.addAll(uncovered(removed, named));
+        missing.sort(Comparator.comparingLong(Range::from));
+        return new Partition(plan.holders, plan.offsets, plan.bytes, missing, plan.unreachable);
     }
 
     /** The offsets of a log that are in none of the ranges. */

@@ -32,9 +32,9 @@ class ReturnPlanTest {
     private static final KeptTopic SHORTENED =
             DELETED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED));
 
-    /** The store has the offsets 10 to 49. */
+    /** The log began at offset 10, and the store has the offsets up to 49. */
     private static final KeptTopic TIERED =
-            SHORTENED.withRemote(
+            SHORTENED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED, Map.of(0, 10L))).withRemote(
                     Map.of(
                             0,
                             new RemoteLog(
@@ -112,6 +112,17 @@ class ReturnPlanTest {
         assertThat(plan.holders().brokers()).containsExactly(2);
         assertThat(plan.offsets()).isEqualTo(new Range(10, 60));
         assertThat(plan.missing()).containsExactly(new Range(0, 10));
+    }
+
+    @Test
+    void removedOffsetsThatNoBrokerHasKeptAreNamedAtBothEnds() {
+        KeptReplica liveStart = piece(2, 90, 90);
+
+        assertThat(first(retention(SHORTENED, piece(1, 20, 60), liveStart)).missing())
+                .containsExactly(new Range(0, 20), new Range(60, 90));
+        assertThat(first(retention(SHORTENED, liveStart)).missing())
+                .containsExactly(new Range(0, 90));
+        assertThat(retention(SHORTENED, piece(1, 0, 90), liveStart).isComplete()).isTrue();
     }
 
     @Test

@@ -57,6 +57,11 @@ final class ReturnText {
             warnings.add(
                     "The metadata does not know this topic, so partitions or records may be missing, and the last records may never have been committed.");
         }
+        if (cause.equals(ListDeletedTopics.RETENTION)
+                && plan.partitions().stream().anyMatch(each -> !each.missing().isEmpty())) {
+            warnings.add(
+                    "Records are not kept if the former retention has removed them too, or if a disk has needed their space.");
+        }
         if (kept.filter(entry -> stillCollects(image, entry)).isPresent()) {
             warnings.add(
                     "The topic's retention is %s, which is still less than before. Records that it removes after this undeletion are not kept: if that limit is wrong, correct the retention first."

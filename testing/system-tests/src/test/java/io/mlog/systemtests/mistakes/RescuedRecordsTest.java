@@ -159,6 +159,26 @@ class RescuedRecordsTest {
     }
 
     @Test
+    void theUndeletionNamesRemovedOffsetsThatAreNoLongerKept() throws Exception {
+        try (TestBroker broker =
+                TestBroker.in(directory)
+                        .flag("--create-topics", "orders")
+                        .flag("--retention-check-interval-ms", "50")) {
+            broker.start();
+            new Workload(broker.address()).write("orders", 0, 10);
+            try (Admin admin = KafkaClients.admin(broker.address())) {
+                set(admin, "retention.ms", "7");
+                awaitKeptSegment(broker);
+            }
+            Why why = new Why(broker.address());
+            why.shell("rm -r '%s'/*.kept".formatted(broker.dataDir())).ok();
+
+            assertThat(why.shell("mlog topic undelete orders").err())
+                    .contains("the offsets 0 to 9 do not come back", "add --yes");
+        }
+    }
+
+    @Test
     void theCommandInTheFindingBringsAnUnknownPartitionBack() throws Exception {
         try (TestBroker other =
                         TestBroker.in(directory.resolve("other")).flag("--create-topics", "orders");
