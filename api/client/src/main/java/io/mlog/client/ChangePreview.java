@@ -94,8 +94,14 @@ public final class ChangePreview {
             lines.add(
                     "%s: %s; %s of them cannot be undone."
                             .formatted(
-                                    Plural.of(rest.size(), "more change of a topic", "more changes of topics"),
-                                    amount(rest.stream().reduce(ChangePreview::sumOfTopics).orElseThrow()),
+                                    Plural.of(
+                                            rest.size(),
+                                            "more change of a topic",
+                                            "more changes of topics"),
+                                    amount(
+                                            rest.stream()
+                                                    .reduce(ChangePreview::sumOfTopics)
+                                                    .orElseThrow()),
                                     rest.stream().filter(ChangePreview::isFinal).count()));
         }
         if (restricted && !settings.isEmpty()) {
@@ -127,7 +133,9 @@ public final class ChangePreview {
                                         size(effect.localBytes()),
                                         effect.remoteBytes() == 0
                                                 ? ""
-                                                : ", " + size(effect.remoteBytes()) + " in the remote store");
+                                                : ", "
+                                                        + size(effect.remoteBytes())
+                                                        + " in the remote store");
         return isPartial(effect)
                 ? "%s in %s, and an unknown number in %s that no leader has counted"
                         .formatted(
@@ -144,7 +152,10 @@ public final class ChangePreview {
             scaled /= 1000;
         }
         return String.format(
-                Locale.ROOT, unit > 0 && scaled < 9.95 ? "%.1f %s" : "%.0f %s", scaled, UNITS.get(unit));
+                Locale.ROOT,
+                unit > 0 && scaled < 9.95 ? "%.1f %s" : "%.0f %s",
+                scaled,
+                UNITS.get(unit));
     }
 
     private static boolean isPartial(Effect effect) {
@@ -157,7 +168,9 @@ public final class ChangePreview {
 
     /** Brokers with different startup settings can disagree, and then the final effect counts. */
     private static Effect sum(Effect one, Effect other) {
-        return isFinal(other) ? add(other, one, other.partitions()) : add(one, other, one.partitions());
+        return isFinal(other)
+                ? add(other, one, other.partitions())
+                : add(one, other, one.partitions());
     }
 
     private static Effect sumOfTopics(Effect one, Effect other) {

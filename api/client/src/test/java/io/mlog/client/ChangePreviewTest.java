@@ -36,7 +36,8 @@ class ChangePreviewTest {
 
     @Test
     void aLongListKeepsTheFinalEffectAndAddsUpTheRest() {
-        Effect lasting = new Effect("z", "tiering", "r", 1, 1, 1, 1, 0, OptionalLong.empty(), "No.");
+        Effect lasting =
+                new Effect("z", "tiering", "r", 1, 1, 1, 1, 0, OptionalLong.empty(), "No.");
         List<String> lines =
                 lines(
                         Stream.concat(

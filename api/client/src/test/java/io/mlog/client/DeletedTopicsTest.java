@@ -51,9 +51,11 @@ class DeletedTopicsTest {
 
     @Test
     void aLargeDiscardIsSplitIntoRequests() {
-        broker.script(_ -> new Verdict.Answer(new DiscardDeletedTopics.Response(List.of(), List.of())));
+        broker.script(
+                _ -> new Verdict.Answer(new DiscardDeletedTopics.Response(List.of(), List.of())));
 
-        admin.deletedTopics().discard(IntStream.range(0, 501).mapToObj(i -> entry("t", i)).toList());
+        admin.deletedTopics()
+                .discard(IntStream.range(0, 501).mapToObj(i -> entry("t", i)).toList());
 
         assertThat(broker.received(DiscardDeletedTopics.Request.class))
                 .extracting(request -> request.entries().size())

@@ -219,7 +219,13 @@ public final class Inspections {
                         on(
                                 lookups,
                                 () ->
-                                        new PreviewLookup(services.broker(), logs, image, request, caller, clock.millis())
+                                        new PreviewLookup(
+                                                        services.broker(),
+                                                        logs,
+                                                        image,
+                                                        request,
+                                                        caller,
+                                                        clock.millis())
                                                 .run()));
     }
 

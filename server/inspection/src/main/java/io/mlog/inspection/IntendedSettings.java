@@ -30,9 +30,12 @@ final class IntendedSettings {
         Optional<ConfigOwner> owner =
                 request.node().isEmpty()
                         ? Optional.of(ConfigOwner.ALL_BROKERS)
-                        : request.node().flatMap(image::broker).map(it -> ConfigOwner.broker(it.id()));
+                        : request.node()
+                                .flatMap(image::broker)
+                                .map(it -> ConfigOwner.broker(it.id()));
         boolean forAll = request.node().isEmpty();
-        boolean appliesHere = forAll || owner.equals(Optional.of(ConfigOwner.broker(broker.brokerId())));
+        boolean appliesHere =
+                forAll || owner.equals(Optional.of(ConfigOwner.broker(broker.brokerId())));
         Map<String, String> stored = new HashMap<>(owner.map(image::configs).orElse(Map.of()));
         for (ConfigEntry config :
                 broker.topicConfigs(new TopicImage("new", TopicId.ZERO, List.of(), Map.of()))) {
@@ -41,11 +44,16 @@ final class IntendedSettings {
             before.put(config.name(), layers.values().iterator().next());
             for (String name : List.of(setting, config.defaultName())) {
                 if (request.settings().containsKey(name)) {
-                    Optional<String> value = request.settings().getOrDefault(name, Optional.empty()).map(String::strip);
+                    Optional<String> value =
+                            request.settings()
+                                    .getOrDefault(name, Optional.empty())
+                                    .map(String::strip);
                     stored.compute(setting, (_, _) -> value.orElse(null));
                     if (appliesHere) {
                         layers.compute(
-                                forAll ? ConfigEntry.Source.ALL_BROKERS : ConfigEntry.Source.THIS_BROKER,
+                                forAll
+                                        ? ConfigEntry.Source.ALL_BROKERS
+                                        : ConfigEntry.Source.THIS_BROKER,
                                 (_, _) -> value.orElse(null));
                     }
                 }
@@ -62,7 +70,8 @@ final class IntendedSettings {
                 owner.isEmpty() || request.settings().isEmpty()
                         ? image
                         : ImageReplay.replay(
-                                image, List.of(new MetadataRecord.ConfigsReplaced(owner.get(), stored)));
+                                image,
+                                List.of(new MetadataRecord.ConfigsReplaced(owner.get(), stored)));
     }
 
     /** The metadata with the new settings. */
@@ -77,7 +86,8 @@ final class IntendedSettings {
 
     /** The change of a topic that has these own configs before and after the changes. */
     RecordLoss lossOf(String topic, Map<String, String> ownBefore, Map<String, String> ownAfter) {
-        return new RecordLoss(effective(topic, before, ownBefore), effective(topic, after, ownAfter));
+        return new RecordLoss(
+                effective(topic, before, ownBefore), effective(topic, after, ownAfter));
     }
 
     private static Map<String, String> effective(
@@ -93,7 +103,8 @@ final class IntendedSettings {
         List<ConfigEntry.Fallback> all = new ArrayList<>(config.fallbacks());
         all.add(new ConfigEntry.Fallback(config.value(), config.source()));
         Map<ConfigEntry.Source, String> layers = new EnumMap<>(ConfigEntry.Source.class);
-        all.forEach(each -> layers.put(each.source(), Objects.requireNonNullElse(each.value(), "")));
+        all.forEach(
+                each -> layers.put(each.source(), Objects.requireNonNullElse(each.value(), "")));
         return layers;
     }
 }

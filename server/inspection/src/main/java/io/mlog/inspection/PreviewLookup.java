@@ -58,7 +58,8 @@ final class PreviewLookup {
         static final Undo NOT_NEEDED = new Undo(OptionalLong.empty(), "");
 
         static Undo never(String because) {
-            return new Undo(OptionalLong.empty(), "This cannot be undone, because " + because + ".");
+            return new Undo(
+                    OptionalLong.empty(), "This cannot be undone, because " + because + ".");
         }
     }
 
@@ -83,13 +84,15 @@ final class PreviewLookup {
 
         Map<String, Map<Integer, Long>> offsets = new TreeMap<>();
         for (PartitionOffset each : request.deleteRecords()) {
-            offsets.computeIfAbsent(each.topic(), _ -> new HashMap<>()).put(each.partition(), each.offset());
+            offsets.computeIfAbsent(each.topic(), _ -> new HashMap<>())
+                    .put(each.partition(), each.offset());
         }
         offsets.forEach((name, before) -> visible(name).ifPresent(topic -> records(topic, before)));
 
         Map<String, Alteration> altered = new TreeMap<>();
         request.alterTopics().forEach(each -> altered.put(each.topic(), each));
-        altered.forEach((name, change) -> configurable(name).ifPresent(topic -> alteration(topic, change)));
+        altered.forEach(
+                (name, change) -> configurable(name).ifPresent(topic -> alteration(topic, change)));
 
         if (settings.changeDefaults()) {
             restricted |= !caller.sees(Acl.ANY) || !seesConfigs(Acl.ANY);
@@ -101,9 +104,13 @@ final class PreviewLookup {
         }
         // These sentences state the present values of the cluster's settings.
         boolean seesSettings =
-                caller.may(Operation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+                caller.may(
+                        Operation.DESCRIBE_CONFIGS,
+                        ResourceType.CLUSTER,
+                        ResourceType.CLUSTER_NAME);
         restricted |= !seesSettings && !request.settings().isEmpty();
-        return new PreviewChanges.Response(effects, seesSettings ? ofSettings() : List.of(), restricted);
+        return new PreviewChanges.Response(
+                effects, seesSettings ? ofSettings() : List.of(), restricted);
     }
 
     private void deletion(TopicImage topic) {
@@ -142,10 +149,15 @@ final class PreviewLookup {
         List<ConfigEdit> edits = new ArrayList<>();
         change.configs()
                 .forEach((name, value) ->
-                        edits.add(value.isPresent() ? new ConfigEdit.Put(name, value.get()) : new ConfigEdit.Reset(name)));
+                        edits.add(
+                                value.isPresent()
+                                        ? new ConfigEdit.Put(name, value.get())
+                                        : new ConfigEdit.Reset(name)));
         MetadataMachine.Step step =
                 MetadataMachine.step(
-                        image, image.appliedIndex() + 1, new MetadataCommand.SetTopicConfigs(topic.name(), edits));
+                        image,
+                        image.appliedIndex() + 1,
+                        new MetadataCommand.SetTopicConfigs(topic.name(), edits));
         if (step.result() instanceof CommandResult.Refused refused) {
             if (refused.code() == ErrorCode.POLICY_VIOLATION) {
                 throw refused.toException();
@@ -161,7 +173,9 @@ final class PreviewLookup {
                     "keys",
                     List.of(
                             "with %d instead of %s, keys move to other partitions, and compaction never removes their earlier values"
-                                    .formatted(change.partitions().getAsInt(), Plural.of(partitions, "partition"))),
+                                    .formatted(
+                                            change.partitions().getAsInt(),
+                                            Plural.of(partitions, "partition"))),
                     PartitionStatus::highWatermark,
                     Undo.never("partitions cannot be removed"));
         }
@@ -186,13 +200,21 @@ final class PreviewLookup {
                 RecordCounter::localStart,
                 Undo.never("the remote records are not kept"));
         if (!loss.ofRisks().isEmpty()) {
-            add(topic, "risk", String.join("; ", loss.ofRisks()), List.of(), _ -> 0, Undo.NOT_NEEDED);
+            add(
+                    topic,
+                    "risk",
+                    String.join("; ", loss.ofRisks()),
+                    List.of(),
+                    _ -> 0,
+                    Undo.NOT_NEEDED);
         }
     }
 
-    private void retention(TopicImage topic, TopicImage after, List<String> reasons, RecordLoss loss) {
+    private void retention(
+            TopicImage topic, TopicImage after, List<String> reasons, RecordLoss loss) {
         boolean shorter =
-                RetentionPolicy.of(settings.image(), after).isShorterThan(RetentionPolicy.of(image, topic));
+                RetentionPolicy.of(settings.image(), after)
+                        .isShorterThan(RetentionPolicy.of(image, topic));
         if (shorter) {
             DeletionProtection.requireNone(image, topic, "its retention cannot be shortened");
         }
@@ -208,7 +230,10 @@ final class PreviewLookup {
                 topic,
                 "retention",
                 reasons,
-                log -> Math.max(counter.firstSince(log, nowMs - ms), counter.firstWithin(log, bytes)),
+                log ->
+                        Math.max(
+                                counter.firstSince(log, nowMs - ms),
+                                counter.firstWithin(log, bytes)),
                 undo);
     }
 
@@ -245,7 +270,11 @@ final class PreviewLookup {
 
     /** Adds an effect on all partitions, if there is a reason. */
     private void addForAll(
-            TopicImage topic, String kind, List<String> reasons, ToLongFunction<PartitionStatus> end, Undo undo) {
+            TopicImage topic,
+            String kind,
+            List<String> reasons,
+            ToLongFunction<PartitionStatus> end,
+            Undo undo) {
         if (!reasons.isEmpty()) {
             List<Integer> all = IntStream.range(0, topic.partitions().size()).boxed().toList();
             add(topic, kind, String.join("; ", reasons), all, end, undo);
@@ -274,7 +303,9 @@ final class PreviewLookup {
                         undo.sentence));
     }
 
-    /** The permission comes first, so that a hidden topic looks the same whether it exists or not. */
+    /**
+     * The permission comes first, so that a hidden topic looks the same whether it exists or not.
+     */
     private Optional<TopicImage> visible(String name) {
         boolean allowed = caller.sees(name);
         restricted |= !allowed;

@@ -39,10 +39,12 @@ final class RecordCounter {
     }
 
     /** Counts up to the offset that {@code end} finds, and leaves out a log that cannot be read. */
-    Count count(TopicImage topic, Collection<Integer> partitions, ToLongFunction<PartitionStatus> end) {
+    Count count(
+            TopicImage topic, Collection<Integer> partitions, ToLongFunction<PartitionStatus> end) {
         Count sum = Count.NONE;
         for (int partition : partitions) {
-            PartitionStatus log = logs.status(topic, partition).filter(PartitionStatus::online).orElse(null);
+            PartitionStatus log =
+                    logs.status(topic, partition).filter(PartitionStatus::online).orElse(null);
             try {
                 sum = log == null ? sum : sum.plus(below(log, end.applyAsLong(log)));
             } catch (MlogException unreadable) {
@@ -55,7 +57,8 @@ final class RecordCounter {
     /** The first offset on the leader's disk. */
     static long localStart(PartitionStatus log) {
         return Math.max(
-                log.logStartOffset(), log.remote().map(PartitionStatus.Remote::localStartOffset).orElse(0L));
+                log.logStartOffset(),
+                log.remote().map(PartitionStatus.Remote::localStartOffset).orElse(0L));
     }
 
     /** The first offset that is younger than {@code timeMs}. */
@@ -77,7 +80,9 @@ final class RecordCounter {
         return total <= bytes
                 ? log.logStartOffset()
                 : OffsetGap.before(
-                        logs.gaps(log.partition()), log.highWatermark(), share(all.records, bytes, total));
+                        logs.gaps(log.partition()),
+                        log.highWatermark(),
+                        share(all.records, bytes, total));
     }
 
     private Count below(PartitionStatus log, long offset) {

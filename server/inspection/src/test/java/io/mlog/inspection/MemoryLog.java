@@ -160,7 +160,8 @@ final class MemoryLog {
     private OffsetFound find(OffsetWanted wanted, long end) {
         return switch (wanted) {
             case OffsetWanted.Latest _ -> new OffsetFound(end, -1, 0);
-            case OffsetWanted.Near time -> find(new OffsetWanted.AtOrAfter(time.timestampMs()), end);
+            case OffsetWanted.Near time ->
+                    find(new OffsetWanted.AtOrAfter(time.timestampMs()), end);
             case OffsetWanted.MaxTimestamp _ -> at(end - 1);
             case OffsetWanted.AtOrAfter time ->
                     LongStream.range(startOffset, end)

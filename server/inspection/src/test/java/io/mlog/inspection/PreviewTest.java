@@ -50,7 +50,9 @@ class PreviewTest {
 
     @Test
     void remoteRecordsAreCounted() {
-        log.remote = Optional.of(new PartitionStatus.Remote(6, 8, 8000, 0, 0, false, "", "", false, false));
+        log.remote =
+                Optional.of(
+                        new PartitionStatus.Remote(6, 8, 8000, 0, 0, false, "", "", false, false));
 
         Effect effect = only(Request.ofRecords(List.of(new PartitionOffset("orders", 0, 5))));
         assertThat(List.of(effect.records(), effect.localBytes(), effect.remoteBytes()))
@@ -87,13 +89,15 @@ class PreviewTest {
         assertThat(
                         preview(
                                 alter("retention.ms", "7"),
-                                new FakeCaller((operation, _, _) -> operation == Operation.DESCRIBE)))
+                                new FakeCaller(
+                                        (operation, _, _) -> operation == Operation.DESCRIBE)))
                 .isEqualTo(nothing);
     }
 
     @Test
     void theEffectsOfSettingsNeedThePermissionToDescribeThem() {
-        Request lower = Request.ofSettings(Optional.empty(), Map.of("retention-ms", Optional.of("7")));
+        Request lower =
+                Request.ofSettings(Optional.empty(), Map.of("retention-ms", Optional.of("7")));
         assertThat(preview(lower, Caller.UNRESTRICTED).settings()).isNotEmpty();
 
         assertThat(preview(lower, new FakeCaller((_, _, _) -> false)))
@@ -102,7 +106,8 @@ class PreviewTest {
 
     private static Request alter(String config, String value) {
         return Request.of(
-                new AlterTopic.Request("orders", OptionalInt.empty(), Map.of(config, Optional.of(value))));
+                new AlterTopic.Request(
+                        "orders", OptionalInt.empty(), Map.of(config, Optional.of(value))));
     }
 
     private Effect only(Request request) {

@@ -342,7 +342,8 @@ final class FollowerReplica implements Role {
     private void append(ReplicaData data, CopiedRun run) {
         ByteBuffer good = data.records().duplicate().limit(run.end());
         try {
-            replica.log().rollForHold(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
+            replica.log()
+                    .rollForHold(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
             if (good.hasRemaining()) {
                 appendCopied(good);
             }

@@ -459,8 +459,8 @@ public final class LocalRecords implements RecordService {
         }
         long offset = partition.writer().deletable(beforeOffset);
         return kept.eraseBelow(partition, offset)
-                .thenCompose(_ ->
-                        OffsetLookups.on(scans, () -> delete(partition, offset, timeoutMs)))
+                .thenCompose(
+                        _ -> OffsetLookups.on(scans, () -> delete(partition, offset, timeoutMs)))
                 .thenCompose(durable -> durable)
                 .thenCompose(start -> kept.eraseBelow(partition, offset).thenApply(_ -> start));
     }

@@ -33,7 +33,8 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
     /**
      * Forgets a producer whose last batch is an earlier one, unless {@code batch} continues or
      * repeats it. Clients count sequences by topic name, and may start again at 0 after a deletion.
-     * Such a batch would be acknowledged as a duplicate, and lost. Called with the partition's lock.
+     * Such a batch would be acknowledged as a duplicate, and lost. Called with the partition's
+     * lock.
      */
     SequenceOutcome review(
             ReplicaState replica,

@@ -121,8 +121,10 @@ final class HeldRetentionTest extends ThreeReplicas {
                 .held()
                 .handOver(files ->
                         files.stream()
-                                .map(file -> HeldSegment.of(file, HeldSegment.WAITING).orElseThrow())
-                                .forEach(it -> ranges.add(it.startOffset() + "-" + it.endOffset())));
+                                .map(file ->
+                                        HeldSegment.of(file, HeldSegment.WAITING).orElseThrow())
+                                .forEach(
+                                        it -> ranges.add(it.startOffset() + "-" + it.endOffset())));
         return ranges;
     }
 }

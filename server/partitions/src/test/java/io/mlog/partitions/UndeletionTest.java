@@ -37,7 +37,8 @@ final class UndeletionTest {
 
     private void lead(int epoch) {
         node.partition.apply(
-                new PartitionView(1, epoch, epoch, List.of(1), List.of(1), 1, Map.of(1, node.boot)));
+                new PartitionView(
+                        1, epoch, epoch, List.of(1), List.of(1), 1, Map.of(1, node.boot)));
         node.flush();
     }
 

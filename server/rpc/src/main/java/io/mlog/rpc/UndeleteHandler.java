@@ -31,7 +31,8 @@ record UndeleteHandler(UndeleteService service) {
                         call.continueWhenDone(service.survey(request), call::answerIfRoom));
         requests.on(
                 ReadKeptFiles.Request.class,
-                (request, call) -> call.continueWhenDone(service.read(request), call::answerIfRoom));
+                (request, call) ->
+                        call.continueWhenDone(service.read(request), call::answerIfRoom));
         requests.on(
                 ChangeKeptFiles.Request.class,
                 (request, call) ->

@@ -157,7 +157,12 @@ public record RecordLoss(Map<String, String> before, Map<String, String> after) 
                         unlimited ? "unlimited" : Long.toString(from),
                         to,
                         inWords(name, to)
-                                .map(words -> unlimited ? words : inWords(name, from).orElseThrow() + " to " + words)
+                                .map(words ->
+                                        unlimited
+                                                ? words
+                                                : inWords(name, from).orElseThrow()
+                                                        + " to "
+                                                        + words)
                                 .map(words -> " (" + words + ")")
                                 .orElse(""));
     }

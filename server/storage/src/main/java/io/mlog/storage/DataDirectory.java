@@ -107,7 +107,8 @@ public final class DataDirectory implements AutoCloseable {
         this.opener = new LogOpener(checkpoints, journal, replay, stoppedCleanly, wasSynced);
         this.kept = new KeptDirectories(store, root, directories, children);
         this.transitions =
-                new KeptTransitions(store, directories, kept, checkpoints, journal, replay, this::retire);
+                new KeptTransitions(
+                        store, directories, kept, checkpoints, journal, replay, this::retire);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);
         if (identity.hasJournal()) {

@@ -29,7 +29,8 @@ import java.util.regex.Pattern;
 public final class KeptDirectories {
     private static final String ENDING = ".kept";
     private static final Pattern NAME =
-            Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})-(0|[1-9]\\d{0,8})\\.kept");
+            Pattern.compile(
+                    "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})-(0|[1-9]\\d{0,8})\\.kept");
 
     private final FileStore store;
     private final Path root;

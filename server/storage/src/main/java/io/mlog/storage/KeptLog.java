@@ -59,8 +59,7 @@ public record KeptLog(
             }
         }
         long start = Math.min(end, startOffset(state, segments));
-        return new KeptLog(
-                state, start, end, Math.max(state.committedOffset(), start), lastEpoch);
+        return new KeptLog(state, start, end, Math.max(state.committedOffset(), start), lastEpoch);
     }
 
     /** The point, or the start of the last segment before it if the files do not reach it. */

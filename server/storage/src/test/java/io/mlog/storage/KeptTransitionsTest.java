@@ -60,7 +60,9 @@ final class KeptTransitionsTest {
                 disk.faults().breakAfterChanges(Long.MAX_VALUE);
                 disk.stop(crash);
                 for (FoundPartition left : disk.directory.found()) {
-                    disk.directory.keptTransitions().keep(disk.directory.keptTransitions().closed(left));
+                    disk.directory
+                            .keptTransitions()
+                            .keep(disk.directory.keptTransitions().closed(left));
                 }
                 disk.directory.closeCleanly(Map.of());
                 disk.stop(Crash.POWER);
@@ -136,7 +138,9 @@ final class KeptTransitionsTest {
             bringBack(disk, "orders");
 
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 2));
-            assertThat(disk.store.list(Disk.LOG_DIR)).filteredOn(SegmentFiles::isCutFile).hasSize(1);
+            assertThat(disk.store.list(Disk.LOG_DIR))
+                    .filteredOn(SegmentFiles::isCutFile)
+                    .hasSize(1);
         }
     }
 

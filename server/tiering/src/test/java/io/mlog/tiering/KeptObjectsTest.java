@@ -120,7 +120,10 @@ class KeptObjectsTest {
 
         assertThat(download(entry)).isEqualTo(join(old, later));
         assertThat(log.remote().start()).isEqualTo(4);
-        assertThat(keys("cluster/logs/" + entry + "/")).singleElement().asString().endsWith(".manifest");
+        assertThat(keys("cluster/logs/" + entry + "/"))
+                .singleElement()
+                .asString()
+                .endsWith(".manifest");
     }
 
     @Test
@@ -231,7 +234,9 @@ class KeptObjectsTest {
         TopicId rescued = shorten(WRONG);
         undelete(rescued);
         OptionalLong before = newestBackup();
-        log.apply(new MetadataCommand.ReplaceTopicConfigs("undeleted", Map.of("retention.ms", "7", "remote.storage.enable", "true")));
+        log.apply(
+                new MetadataCommand.ReplaceTopicConfigs(
+                        "undeleted", Map.of("retention.ms", "7", "remote.storage.enable", "true")));
         TopicId entry = log.image().kept().retentionOf(rescued).orElseThrow().id();
         handOverAll(rescued, entry);
 
@@ -334,7 +339,8 @@ class KeptObjectsTest {
     private void handOverAll(TopicId source, TopicId entry) throws IOException {
         TopicIdPartition from = new TopicIdPartition(source, 0);
         RemoteLog all = log.image().remote().of(from);
-        Manifest manifest = new StoredCluster("cluster", log.directory).objects.manifest(from, all.version());
+        Manifest manifest =
+                new StoredCluster("cluster", log.directory).objects.manifest(from, all.version());
         log.directory.put(
                 Keys.directory("cluster", new TopicIdPartition(entry, 0)) + manifest.name(),
                 ObjectStore.Content.of(RemoteFormat.encode(manifest)));
@@ -344,7 +350,9 @@ class KeptObjectsTest {
         var none = new RemoteLog(all.end(), all.end(), -1, 0, -1, 0, next, RemoteLog.Oldest.NONE);
         log.apply(
                 new MetadataCommand.CommitRemote(
-                        List.of(new RemoteChange.Kept(new RemoteChange.Uploaded(from, none), entry, all))));
+                        List.of(
+                                new RemoteChange.Kept(
+                                        new RemoteChange.Uploaded(from, none), entry, all))));
     }
 
     private void delete() {

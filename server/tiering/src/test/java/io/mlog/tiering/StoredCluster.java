@@ -153,8 +153,7 @@ public final class StoredCluster implements MetadataLog {
         return new Restorer(
                 new RestoreContext(
                         "store",
-                        new TieringSettings(
-                                true, 100, 1 << 20, deleteDelayMs, 1000, "_schemas"),
+                        new TieringSettings(true, 100, 1 << 20, deleteDelayMs, 1000, "_schemas"),
                         objects,
                         this,
                         BackupCipher.NONE,
@@ -170,8 +169,7 @@ public final class StoredCluster implements MetadataLog {
                             }
                         },
                         () -> {
-                            throw new IllegalStateException(
-                                    "there is no schema registry");
+                            throw new IllegalStateException("there is no schema registry");
                         },
                         new MemoryBudget(MemoryBudget.forHeap(256L << 20)),
                         Runnable::run,

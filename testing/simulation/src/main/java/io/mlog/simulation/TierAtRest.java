@@ -106,7 +106,10 @@ record TierAtRest(Cluster cluster) {
         return cluster.broker(cluster.decided(index).leader()).running();
     }
 
-    /** Deletes and expires the topic, and runs until its objects are collected. No other check can follow. */
+    /**
+     * Deletes and expires the topic, and runs until its objects are collected. No other check can
+     * follow.
+     */
     void checkTopicDeletion() {
         cluster.quorum().apply(new MetadataCommand.DeleteTopic(Settings.TOPIC, Settings.TOPIC_ID));
         if (cluster.quorum().image().kept().topic(Settings.TOPIC_ID).isPresent()) {

@@ -71,11 +71,16 @@ class PreviewAndProtectionTest {
     void thePreviewSaysWhichChangesAreFinal() {
         create("final", Map.of());
 
-        assertThat(lines(Request.ofDeletion("final", false))).contains("about 3 records", "can be undone");
+        assertThat(lines(Request.ofDeletion("final", false)))
+                .contains("about 3 records", "can be undone");
         assertThat(lines(Request.ofDeletion("final", true))).contains("cannot be undone");
         assertThat(lines(alter("final", "cleanup.policy", "compact")))
                 .contains("up to 3 records", "cannot be undone");
-        assertThat(lines(Request.ofSettings(Optional.empty(), Map.of("undelete-window-ms", Optional.of("0")))))
+        assertThat(
+                        lines(
+                                Request.ofSettings(
+                                        Optional.empty(),
+                                        Map.of("undelete-window-ms", Optional.of("0")))))
                 .contains("discards the deleted data");
         assertThat(
                         lines(
@@ -96,7 +101,9 @@ class PreviewAndProtectionTest {
 
         ChangePreview preview =
                 admin.previewChanges(
-                        Request.ofSettings(Optional.empty(), Map.of("log.retention.ms", Optional.of("30000"))));
+                        Request.ofSettings(
+                                Optional.empty(),
+                                Map.of("log.retention.ms", Optional.of("30000"))));
         assertThat(String.join("\n", preview.lines()))
                 .contains("topic inherits: retention.ms falls from unlimited to 30000 (30 seconds)")
                 .doesNotContain("topic own:");
@@ -129,12 +136,15 @@ class PreviewAndProtectionTest {
             assertThatThrownBy(() -> kafka.deleteTopics(List.of("safe.a")).all().get())
                     .hasCauseInstanceOf(PolicyViolationException.class);
             assertThatThrownBy(() ->
-                            kafka.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1))).all().get())
+                            kafka.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1)))
+                                    .all()
+                                    .get())
                     .hasCauseInstanceOf(PolicyViolationException.class);
         }
         assertThat(apply("topics: {safe.b: {}}\nprefixes: [safe.]", "--prune", "--yes").err())
                 .contains("deletion.protection=true", "nothing was changed");
-        assertThatThrownBy(() -> admin.createTopic("typo", 1, 1, Map.of("deletion.protection", "yes")))
+        assertThatThrownBy(
+                        () -> admin.createTopic("typo", 1, 1, Map.of("deletion.protection", "yes")))
                 .hasMessageContaining("true or false");
 
         admin.alterTopic("safe.a", Map.of("deletion.protection", Optional.empty()));
@@ -149,7 +159,9 @@ class PreviewAndProtectionTest {
                 client.createTopic("t", 1, 1, PROTECTED);
                 var lower =
                         new AlterConfigs.Request(
-                                Optional.empty(), Optional.empty(), Map.of("retention-ms", Optional.of("7")));
+                                Optional.empty(),
+                                Optional.empty(),
+                                Map.of("retention-ms", Optional.of("7")));
                 assertThatThrownBy(() -> client.alterConfigs(lower))
                         .isInstanceOf(MlogException.class)
                         .hasMessageContaining("deletion.protection");
@@ -170,7 +182,10 @@ class PreviewAndProtectionTest {
         Ran other = apply("cluster: Production\r\ntopics: {named: {}}\r\n");
         assertThat(other.exit()).isOne();
         assertThat(other.err())
-                .contains(":1: the file is for cluster 'Production'", "letter case", "nothing was changed");
+                .contains(
+                        ":1: the file is for cluster 'Production'",
+                        "letter case",
+                        "nothing was changed");
 
         assertThat(apply("cluster: \"production\"\r\ntopics: {named: {}}\r\n").ok().out())
                 .endsWith("applied 1 change\n");
@@ -193,18 +208,22 @@ class PreviewAndProtectionTest {
     }
 
     private static Request alter(String topic, String name, String value) {
-        return Request.of(new AlterTopic.Request(topic, OptionalInt.empty(), Map.of(name, Optional.of(value))));
+        return Request.of(
+                new AlterTopic.Request(
+                        topic, OptionalInt.empty(), Map.of(name, Optional.of(value))));
     }
 
     private Ran apply(String text, String... options) throws Exception {
         Path file = Files.writeString(Files.createTempFile(folder, "", ".yaml"), text);
         return Commands.run(
                 Duration.ofMinutes(2),
-                Launch.bin("mlog", "apply", "-f", file.toString(), "-b", broker.address()).with(options));
+                Launch.bin("mlog", "apply", "-f", file.toString(), "-b", broker.address())
+                        .with(options));
     }
 
     private Ran mlog(String words) throws Exception {
         return Commands.run(
-                Duration.ofMinutes(2), Launch.bin("mlog", words.split(" ")).with("-b", broker.address()));
+                Duration.ofMinutes(2),
+                Launch.bin("mlog", words.split(" ")).with("-b", broker.address()));
     }
 }

@@ -85,10 +85,14 @@ final class UndeleteTest {
         int formerLeader = cluster.leader(1, "orders");
         Map<String, Object> settings =
                 Map.of(
-                        "group.id", "billing",
-                        "enable.auto.commit", false,
-                        "auto.offset.reset", "earliest",
-                        "allow.auto.create.topics", false);
+                        "group.id",
+                        "billing",
+                        "enable.auto.commit",
+                        false,
+                        "auto.offset.reset",
+                        "earliest",
+                        "allow.auto.create.topics",
+                        false);
         List<Stored> recreated;
         try (var billing = KafkaClients.consumer(cluster.addresses(), settings);
                 var kafkaAdmin = KafkaClients.admin(cluster.addresses())) {
@@ -211,7 +215,11 @@ final class UndeleteTest {
         Await.until(
                 LIMIT,
                 "the end of the discards",
-                () -> admin.deletedTopics().listFromMetadata(Optional.empty()).discards().isEmpty());
+                () ->
+                        admin.deletedTopics()
+                                .listFromMetadata(Optional.empty())
+                                .discards()
+                                .isEmpty());
         for (String topic : discarded) {
             assertThat(entries(topic)).isEmpty();
             assertThat(files(ids.get(topic))).isEmpty();
@@ -224,8 +232,7 @@ final class UndeleteTest {
     }
 
     /** Returns the records with the offsets that the brokers have acknowledged. */
-    private List<Stored> produce(String topic, int partitions, int perPartition)
-            throws Exception {
+    private List<Stored> produce(String topic, int partitions, int perPartition) throws Exception {
         List<String> values = new ArrayList<>();
         List<Future<RecordMetadata>> results = new ArrayList<>();
         for (int i = 0; i < partitions * perPartition; i++) {
@@ -306,7 +313,8 @@ final class UndeleteTest {
 
     private static String discard(String topic, TopicId id) {
         return """
-                {"id":1,"type":"DiscardDeletedTopics","entries":[{"topic":"%s","topicId":"%s"}]}"""
+        {"id":1,"type":"DiscardDeletedTopics","entries":[{"topic":"%s","topicId":"%s"}]}\
+        """
                 .formatted(topic, id);
     }
 

@@ -277,7 +277,8 @@ class UpgradeTest {
         Commands.run(LIMIT, create).ok();
     }
 
-    private static void upgrade(ClusterProcesses cluster, int node, String... flags) throws Exception {
+    private static void upgrade(ClusterProcesses cluster, int node, String... flags)
+            throws Exception {
         BrokerProcess broker = cluster.node(node);
         Await.until(
                 LIMIT,

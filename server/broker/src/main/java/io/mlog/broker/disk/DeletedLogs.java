@@ -34,7 +34,8 @@ public final class DeletedLogs {
     /**
      * The logs with these IDs, or all logs if the set is empty.
      *
-     * @throws IOException also if a log exists but is not kept yet, so that nobody counts it as lost
+     * @throws IOException also if a log exists but is not kept yet, so that nobody counts it as
+     *     lost
      */
     public List<KeptReplica> list(MetadataImage image, Set<TopicId> ids) throws IOException {
         List<KeptReplica> found = new ArrayList<>();
@@ -93,7 +94,8 @@ public final class DeletedLogs {
         }
         if (kept.list().stream().noneMatch(each -> each.topicId().equals(id))) {
             throw new IOException(
-                    "the logs of topic '%s' were dropped to free disk space".formatted(topic.name()));
+                    "the logs of topic '%s' were dropped to free disk space"
+                            .formatted(topic.name()));
         }
         for (PartitionImage last : topic.partitions()) {
             TopicIdPartition partition = new TopicIdPartition(id, last.partition());

@@ -47,7 +47,10 @@ final class DeletedReplicas {
         return image.kept().topics().containsKey(id)
                 || image.kept().discarded().containsKey(id)
                 || (image.kept().returned().containsKey(id)
-                        && !image.topic(id).orElseThrow().name().equals(found.topicPartition().topic()));
+                        && !image.topic(id)
+                                .orElseThrow()
+                                .name()
+                                .equals(found.topicPartition().topic()));
     }
 
     /** Keeps a replica that is stopped. */
@@ -84,15 +87,20 @@ final class DeletedReplicas {
 
     /** Tries again what has failed, and returns whether anything has succeeded. */
     boolean retry(MetadataImage image) {
-        return unfinished.values().removeIf(log -> {
-            try {
-                finish(image, log);
-                return true;
-            } catch (IOException failure) {
-                LOG.debug("{} cannot be moved away yet", log.partition().directory(), failure);
-                return false;
-            }
-        });
+        return unfinished
+                .values()
+                .removeIf(log -> {
+                    try {
+                        finish(image, log);
+                        return true;
+                    } catch (IOException failure) {
+                        LOG.debug(
+                                "{} cannot be moved away yet",
+                                log.partition().directory(),
+                                failure);
+                        return false;
+                    }
+                });
     }
 
     private void finish(MetadataImage image, KeptTransitions.Closed log) throws IOException {
@@ -140,8 +148,7 @@ final class DeletedReplicas {
             throws IOException {
         for (KeptTransitions.Closed log : unfinished.values()) {
             FoundPartition old = log.partition();
-            if (old.topicPartition().equals(replica.name())
-                    || replica.id().equals(idOf(old))) {
+            if (old.topicPartition().equals(replica.name()) || replica.id().equals(idOf(old))) {
                 throw new IOException(
                         "the directory %s of a deleted topic could not be moved away yet"
                                 .formatted(old.directory()));

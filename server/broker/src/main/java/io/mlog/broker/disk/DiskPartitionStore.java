@@ -218,7 +218,9 @@ public final class DiskPartitionStore implements PartitionStore {
         if (returned != null && log.latestEpoch() < returned.leaderEpoch()) {
             // The topic may have come back without this replica, and without its records.
             long highWatermark = directory.highWatermark(log);
-            deleted.add(image, directory.keptTransitions().close(log, highWatermark, KeptState.NOT_EXACT));
+            deleted.add(
+                    image,
+                    directory.keptTransitions().close(log, highWatermark, KeptState.NOT_EXACT));
             return;
         }
         try {
@@ -343,8 +345,7 @@ public final class DiskPartitionStore implements PartitionStore {
     /**
      * Adds a log that does not exist to {@code missing}; the result is valid after its creation.
      */
-    private Opened open(
-            ImageDelta.Replica replica, TopicSettings settings, List<NewLog> missing) {
+    private Opened open(ImageDelta.Replica replica, TopicSettings settings, List<NewLog> missing) {
         TopicPartition name = replica.name();
         TopicImage topic = replica.topic();
         try {

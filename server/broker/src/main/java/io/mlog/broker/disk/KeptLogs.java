@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Serves this broker's kept logs to undeletions, on a thread that exists only while it has work. */
+/**
+ * Serves this broker's kept logs to undeletions, on a thread that exists only while it has work.
+ */
 public final class KeptLogs implements Feature {
     private static final int MAX_WAITING = 1000;
     private static final long MEASURE_MS = 30_000;
@@ -63,11 +65,12 @@ public final class KeptLogs implements Feature {
     }
 
     public CompletableFuture<Void> prepare(TopicId id) {
-        return whenCurrent(image -> {
-                    space.spare(id);
-                    deleted.prepare(image, id);
-                    return id;
-                })
+        return whenCurrent(
+                        image -> {
+                            space.spare(id);
+                            deleted.prepare(image, id);
+                            return id;
+                        })
                 .thenAccept(_ -> {});
     }
 

@@ -36,7 +36,9 @@ final class RetentionCopies {
         this.broker = broker;
         this.holds = holds;
         this.lane =
-                Lane.json("kept-copy", Math.clamp(broker.memory().totalBytes() / 8, 8 << 20, 1 << 30))
+                Lane.json(
+                                "kept-copy",
+                                Math.clamp(broker.memory().totalBytes() / 8, 8 << 20, 1 << 30))
                         .withRetries();
     }
 
@@ -77,7 +79,8 @@ final class RetentionCopies {
                         (offset, position) ->
                                 fetch(
                                         copy.source(),
-                                        new ReadKeptFiles.Request(id, copy.partition(), offset, position)),
+                                        new ReadKeptFiles.Request(
+                                                id, copy.partition(), offset, position)),
                         change -> holds.change(target, change));
     }
 

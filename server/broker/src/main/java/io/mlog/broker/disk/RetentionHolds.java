@@ -242,7 +242,10 @@ public final class RetentionHolds {
                         int index = target.partition();
                         complete.remove(target);
                         change.apply(
-                                limits((KeptTopic.Retention) entry.cause(), index, live(entry, index)));
+                                limits(
+                                        (KeptTopic.Retention) entry.cause(),
+                                        index,
+                                        live(entry, index)));
                         return target;
                     });
         } finally {
@@ -255,7 +258,8 @@ public final class RetentionHolds {
                 .kept()
                 .topic(target.topicId())
                 .filter(entry -> entry.cause() instanceof KeptTopic.Retention)
-                .orElseThrow(() -> new IOException("no retention entry has the ID " + target.topicId()));
+                .orElseThrow(
+                        () -> new IOException("no retention entry has the ID " + target.topicId()));
     }
 
     private void collect(MetadataImage image, KeptTopic entry) throws IOException {

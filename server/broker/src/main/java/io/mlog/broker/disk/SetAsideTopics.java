@@ -135,7 +135,9 @@ final class SetAsideTopics {
         List<PartitionName> names = new ArrayList<>();
         for (TopicIdPartition each : all) {
             if (wanted.test(each.topicId()) && !isKnown(image, each.topicId())) {
-                nameOf(kept.path(each)).filter(name -> key(name).equals(each)).ifPresent(names::add);
+                nameOf(kept.path(each))
+                        .filter(name -> key(name).equals(each))
+                        .ifPresent(names::add);
             }
         }
         return names;
@@ -169,12 +171,13 @@ final class SetAsideTopics {
     private Map<Origin, List<Path>> files(Predicate<TopicId> wanted) throws IOException {
         MetadataImage image = metadata.get();
         Map<Origin, List<Path>> files = new LinkedHashMap<>();
-        logs.files().forEach((origin, paths) -> {
-            Origin target = renamed(image, origin);
-            if (wanted.test(target.name().topicId())) {
-                files.put(target, paths);
-            }
-        });
+        logs.files()
+                .forEach((origin, paths) -> {
+                    Origin target = renamed(image, origin);
+                    if (wanted.test(target.name().topicId())) {
+                        files.put(target, paths);
+                    }
+                });
         return files;
     }
 

@@ -76,7 +76,8 @@ public interface PartitionStore {
     /**
      * Opens, in parallel, the partitions of {@code image} that this disk has, deletes those that
      * moved to other brokers, keeps those of deleted topics, and sets aside those of unknown
-     * topics. Called once, before the first {@link #open}; {@code image} already contains this boot of the broker.
+     * topics. Called once, before the first {@link #open}; {@code image} already contains this boot
+     * of the broker.
      *
      * @return replicas of this broker that have fewer records than were acknowledged before the
      *     restart, or cannot be opened: they must not count as in sync

@@ -43,7 +43,9 @@ public final class Reconciler implements AutoCloseable {
     private boolean opensAgain; // guarded by this
     private long actedIndex = NOTHING_ACTED; // owned by the serial executor
 
-    /** Waits for the image at {@code index}, and for the logs of the commands from {@code first}. */
+    /**
+     * Waits for the image at {@code index}, and for the logs of the commands from {@code first}.
+     */
     private record Waiting(long first, long index, CompletableFuture<MetadataImage> done) {}
 
     /**

@@ -86,7 +86,8 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         act();
         assertThat(survey())
                 .singleElement()
-                .extracting(KeptReplica::committedOffset, KeptReplica::endOffset, KeptReplica::exact)
+                .extracting(
+                        KeptReplica::committedOffset, KeptReplica::endOffset, KeptReplica::exact)
                 .containsExactly(2L, 3L, true);
         restart();
 
@@ -111,7 +112,9 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         delete();
         undelete(name, 1, 1);
         if (!name.equals("orders")) {
-            submit(new MetadataCommand.CreateTopic("orders", OTHER_ID, -1, -1, List.of(List.of(1)), Map.of()));
+            submit(
+                    new MetadataCommand.CreateTopic(
+                            "orders", OTHER_ID, -1, -1, List.of(List.of(1)), Map.of()));
         }
 
         if (offline) {
@@ -249,11 +252,19 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         delete();
         act();
         disk.delete(directory.kept().path(ID).resolve("kept-state"));
-        change(new KeptStep.Undelete(ORDERS_ID, "orders", List.of(new KeptStep.Holders(List.of(2), 1))));
+        change(
+                new KeptStep.Undelete(
+                        ORDERS_ID, "orders", List.of(new KeptStep.Holders(List.of(2), 1))));
         act();
         append(copiedEpoch);
 
-        submit(new MetadataCommand.ReportLogs(2, 20, List.of(new MetadataCommand.LogReport(ID, decided().leaderEpoch(), copiedEpoch, 0, 1, 0))));
+        submit(
+                new MetadataCommand.ReportLogs(
+                        2,
+                        20,
+                        List.of(
+                                new MetadataCommand.LogReport(
+                                        ID, decided().leaderEpoch(), copiedEpoch, 0, 1, 0))));
         IsrProposal both =
                 new IsrProposal(
                         decided().leaderEpoch(),

@@ -2,8 +2,8 @@ package io.mlog.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.TopicId;
 import java.io.IOException;
 import java.util.Collections;
@@ -23,7 +23,9 @@ final class HeldVersionDeletionTest extends OneOfThreeBrokers {
         List<List<Integer>> replicas = Collections.nCopies(300, List.of(1));
         create("orders", ORDERS_ID, replicas);
         betweenSteps.add(() -> {
-            submit(new MetadataCommand.CreateTopic("orders", ORDERS_ID, -1, -1, replicas, Map.of()));
+            submit(
+                    new MetadataCommand.CreateTopic(
+                            "orders", ORDERS_ID, -1, -1, replicas, Map.of()));
             reconciler.published(metadata.image());
         });
         submit(new MetadataCommand.DeleteTopic("orders", TopicId.ZERO));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.kept.KeptReplica;
-import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.NoSpaceException;

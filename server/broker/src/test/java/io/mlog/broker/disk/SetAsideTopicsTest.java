@@ -33,7 +33,8 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
         TopicId id = listed.getFirst().id();
         assertThat(listed)
                 .extracting(KeptReplica::id, KeptReplica::topic, KeptReplica::kind)
-                .containsExactly(tuple(id, "foreign", Kind.UNKNOWN), tuple(id, "foreign", Kind.UNKNOWN));
+                .containsExactly(
+                        tuple(id, "foreign", Kind.UNKNOWN), tuple(id, "foreign", Kind.UNKNOWN));
         assertThat(listed).allMatch(each -> each.bytes() > 0);
 
         topics().prepare(id);
@@ -100,7 +101,9 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
 
     private void adopt(TopicId id) throws IOException {
         ReturnPlan plan = ReturnPlan.of(null, topics().list(Set.of(id)), Set.of());
-        submit(new MetadataCommand.ChangeKept(new KeptStep.Adopt(id, "old", "back", plan.holders())));
+        submit(
+                new MetadataCommand.ChangeKept(
+                        new KeptStep.Adopt(id, "old", "back", plan.holders())));
         act();
     }
 

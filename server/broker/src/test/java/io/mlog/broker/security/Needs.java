@@ -215,7 +215,9 @@ final class Needs {
                     row("AlterLink CreateLink DeleteLink RecopyLink", "ALTER CLUSTER"),
                     row("SwitchLink", "ALTER CLUSTER"),
                     row("AcceptCorruption ScrubReplicas", "ALTER CLUSTER"),
-                    row("ReadReplica SurveyKeptFiles ReadKeptFiles ChangeKeptFiles", "CLUSTER_ACTION CLUSTER"),
+                    row(
+                            "ReadReplica SurveyKeptFiles ReadKeptFiles ChangeKeptFiles",
+                            "CLUSTER_ACTION CLUSTER"),
                     row("FenceTopics", "ALTER CLUSTER"),
                     row("UnfenceTopics", "ALTER CLUSTER"),
                     row("ReverseLink", "ALTER CLUSTER"),

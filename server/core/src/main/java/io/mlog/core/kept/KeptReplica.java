@@ -26,7 +26,8 @@ public record KeptReplica(
     /** Some of these offsets, as another broker will have them. The size is an estimate. */
     KeptReplica part(int holder, long from, long to) {
         long share = (long) ((double) bytes * (to - from) / (endOffset - startOffset));
-        return new KeptReplica(holder, id, topic, partition, kind, from, to, to, exact, lastEpoch, share);
+        return new KeptReplica(
+                holder, id, topic, partition, kind, from, to, to, exact, lastEpoch, share);
     }
 
     /** Why the log is kept. */

@@ -136,7 +136,8 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
         // The end of an outdated log may have diverged, so only its committed part comes back.
         KeptReplica best =
                 logs.stream().max(Comparator.comparingLong(ReturnPlan::committedEnd)).orElse(null);
-        Range local = best == null ? new Range(0, 0) : new Range(best.startOffset(), committedEnd(best));
+        Range local =
+                best == null ? new Range(0, 0) : new Range(best.startOffset(), committedEnd(best));
         Range offsets = joined(local, stored);
         return new Partition(
                 holders(best == null ? List.of() : List.of(best.brokerId()), logs),
@@ -160,7 +161,8 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
                 Collections.max(
                         logs,
                         Comparator.comparingLong(KeptReplica::endOffset)
-                                .thenComparingLong(log -> size(ranges(logsOf(log.brokerId(), logs)))));
+                                .thenComparingLong(
+                                        log -> size(ranges(logsOf(log.brokerId(), logs)))));
         int holder = newest.brokerId();
         List<Range> own = ranges(logsOf(holder, logs));
         List<KeptReplica> all = new ArrayList<>(logsOf(holder, logs));
@@ -177,7 +179,9 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
         for (KeptReplica log : logs) {
             for (Range range : lacking(log, own)) {
                 if (range.from >= first) {
-                    copies.add(new Copy(log.partition(), holder, log.brokerId(), range.from, range.to));
+                    copies.add(
+                            new Copy(
+                                    log.partition(), holder, log.brokerId(), range.from, range.to));
                 }
             }
         }

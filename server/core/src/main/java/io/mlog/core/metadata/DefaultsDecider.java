@@ -73,7 +73,9 @@ final class DefaultsDecider {
     /** Whether the command only reveals the retention that the broker has had all along. */
     static boolean isFirstOfRetention(MetadataImage image, DeclareDefaults command) {
         Map<String, String> before = image.defaults().declaredBy(command.brokerId());
-        return RetentionPolicy.SETTINGS.stream().map(before::get).anyMatch(RetentionPolicy.UNDECLARED::equals);
+        return RetentionPolicy.SETTINGS.stream()
+                .map(before::get)
+                .anyMatch(RetentionPolicy.UNDECLARED::equals);
     }
 
     /** The remaining brokers may agree on values that the removed broker did not have. */

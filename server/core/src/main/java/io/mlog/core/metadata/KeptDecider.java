@@ -28,7 +28,8 @@ import java.util.Set;
 
 /**
  * Decides which removed records are kept, and when they are given up. An entry is kept, then either
- * {@link UndeleteDecider undeleted} or discarded, and forgotten when its data is deleted everywhere.
+ * {@link UndeleteDecider undeleted} or discarded, and forgotten when its data is deleted
+ * everywhere.
  */
 final class KeptDecider {
     private KeptDecider() {}
@@ -108,7 +109,8 @@ final class KeptDecider {
             KeptTopic kept, MetadataImage before, MetadataImage after) {
         var topic = new TopicImage(kept.name(), kept.id(), kept.partitions(), kept.configs());
         Map<String, String> configs = new HashMap<>(kept.configs());
-        configs.putAll(RetentionPolicy.of(after, topic).configsFor(RetentionPolicy.of(before, topic)));
+        configs.putAll(
+                RetentionPolicy.of(after, topic).configsFor(RetentionPolicy.of(before, topic)));
         return kept.withConfigs(configs);
     }
 
@@ -148,7 +150,8 @@ final class KeptDecider {
         Discarded pending = image.kept().discarded().get(id);
         LiveBrokers live = new LiveBrokers(image);
         return pending != null
-                        && (pending.store() || pending.brokers().stream().anyMatch(live::isUnfenced))
+                        && (pending.store()
+                                || pending.brokers().stream().anyMatch(live::isUnfenced))
                 ? Optional.of(List.of())
                 : Optional.empty();
     }

@@ -207,7 +207,8 @@ final class UndeleteDecider {
         }
         if (chosen.isEmpty()) {
             throw new MlogException(
-                    ErrorCode.INVALID_REPLICATION_FACTOR, "no broker can take the topic's replicas");
+                    ErrorCode.INVALID_REPLICATION_FACTOR,
+                    "no broker can take the topic's replicas");
         }
         return Stream.concat(former.stream().filter(chosen::contains), chosen.stream())
                 .distinct()

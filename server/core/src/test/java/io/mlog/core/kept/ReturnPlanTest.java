@@ -34,11 +34,21 @@ class ReturnPlanTest {
 
     /** The log began at offset 10, and the store has the offsets up to 49. */
     private static final KeptTopic TIERED =
-            SHORTENED.withCause(new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED, Map.of(0, 10L))).withRemote(
-                    Map.of(
-                            0,
-                            new RemoteLog(
-                                    10, 50, -1, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE)));
+            SHORTENED
+                    .withCause(
+                            new KeptTopic.Retention(ID, RetentionPolicy.UNLIMITED, Map.of(0, 10L)))
+                    .withRemote(
+                            Map.of(
+                                    0,
+                                    new RemoteLog(
+                                            10,
+                                            50,
+                                            -1,
+                                            1,
+                                            1,
+                                            1,
+                                            new RemoteLog.Version(1, 0, 0),
+                                            RemoteLog.Oldest.NONE)));
 
     @Test
     void theFormerLeaderReturnsExactlyTheCommittedRecords() {
@@ -155,7 +165,9 @@ class ReturnPlanTest {
         assertThat(first(plan).missing()).containsExactly(new Range(45, 50));
         assertThat(plan.copies())
                 .containsExactly(
-                        new Copy(0, 3, 1, 0, 10), new Copy(0, 3, 1, 20, 40), new Copy(0, 3, 2, 30, 45));
+                        new Copy(0, 3, 1, 0, 10),
+                        new Copy(0, 3, 1, 20, 40),
+                        new Copy(0, 3, 2, 30, 45));
     }
 
     @Test

@@ -20,14 +20,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DeletionProtectionTest {
     private static final String PROTECTION = "deletion.protection";
-    private static final MetadataCommand DELETE = new MetadataCommand.DeleteTopic("t", TopicId.ZERO);
+    private static final MetadataCommand DELETE =
+            new MetadataCommand.DeleteTopic("t", TopicId.ZERO);
 
     private final Commands cluster = Commands.clusterOf(2);
 
     @Test
     void aTopicIsDeletedOnlyAfterItsProtectionIsRemoved() {
         protect("flush=os");
-        assertThat(rejection(DELETE)).contains("mlog topic alter t --config deletion.protection=false");
+        assertThat(rejection(DELETE))
+                .contains("mlog topic alter t --config deletion.protection=false");
 
         cluster.done(alter(PROTECTION + "=false"));
         cluster.done(DELETE);
@@ -81,7 +83,9 @@ class DeletionProtectionTest {
         startWith("100");
         protect("retention.ms=200");
 
-        rejection(new MetadataCommand.SetTopicConfigs("t", List.of(new ConfigEdit.Reset("retention.ms"))));
+        rejection(
+                new MetadataCommand.SetTopicConfigs(
+                        "t", List.of(new ConfigEdit.Reset("retention.ms"))));
     }
 
     @Test

@@ -47,7 +47,8 @@ class KeptTopicsTest {
 
         assertThat(cluster.topic("t").id()).isEqualTo(id);
         assertThat(cluster.topic("t").configs()).containsEntry("retention.ms", "5000");
-        assertThat(cluster.shown("t", 0)).isEqualTo("1,2,3 isr 2 leader none epochs 5/1 eligible 3");
+        assertThat(cluster.shown("t", 0))
+                .isEqualTo("1,2,3 isr 2 leader none epochs 5/1 eligible 3");
         cluster.tell(1, -1, 0);
         cluster.tell(2, -1, 0);
         assertThat(cluster.topic("t").partitions().getFirst().hasLeader()).isFalse();
@@ -324,12 +325,15 @@ class KeptTopicsTest {
         return cluster.image().kept();
     }
 
-    /** Hands the offsets 0 to 9 of a partition's remote log over to the entry, and returns its ID. */
+    /**
+     * Hands the offsets 0 to 9 of a partition's remote log over to the entry, and returns its ID.
+     */
     private TopicId keepObjects(int partition, List<OffsetGap> gaps) {
         TopicId entry = kept().retentionOf(id).orElseThrow().id();
         var version = new RemoteLog.Version(1, 0, 0);
         var log = new RemoteLog(0, 10, -1, 1, 1, 1, version, RemoteLog.Oldest.NONE);
-        var rest = new RemoteChange.Uploaded(new TopicIdPartition(id, partition), log.startingAt(10));
+        var rest =
+                new RemoteChange.Uploaded(new TopicIdPartition(id, partition), log.startingAt(10));
         done(
                 new MetadataCommand.CommitRemote(
                         List.of(new RemoteChange.Kept(rest, entry, log.withGaps(gaps)))));

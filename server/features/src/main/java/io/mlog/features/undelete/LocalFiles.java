@@ -49,7 +49,11 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
                 request.copy().stream()
                         .map(it ->
                                 new ReturnPlan.Copy(
-                                        it.partition(), it.holder(), it.source(), it.startOffset(), it.endOffset()))
+                                        it.partition(),
+                                        it.holder(),
+                                        it.source(),
+                                        it.startOffset(),
+                                        it.endOffset()))
                         .toList();
         CompletableFuture<?> prepared = topics.actedOn(request.index(), METADATA_WAIT_MS);
         for (TopicId id : request.prepare()) {
@@ -106,8 +110,7 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
         MetadataImage image = topics.metadata();
         List<KeptReplica> named =
                 found.stream()
-                        .filter(log ->
-                                request.topic().map(nameOf(image, log)::equals).orElse(true))
+                        .filter(log -> request.topic().map(nameOf(image, log)::equals).orElse(true))
                         .toList();
         TreeMap<TopicId, Total> totals = new TreeMap<>(Listing.ORDER);
         for (KeptReplica log : named) {

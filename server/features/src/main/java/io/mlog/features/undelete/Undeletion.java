@@ -239,7 +239,9 @@ final class Undeletion {
 
     private void requireAccepted(List<String> warnings) {
         List<String> others =
-                warnings.stream().filter(each -> !request.acceptedWarnings().contains(each)).toList();
+                warnings.stream()
+                        .filter(each -> !request.acceptedWarnings().contains(each))
+                        .toList();
         if (!others.isEmpty()) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
@@ -256,7 +258,11 @@ final class Undeletion {
                 plan.copies().stream()
                         .map(it ->
                                 new ChangeKeptFiles.Copy(
-                                        it.partition(), it.holder(), it.source(), it.from(), it.to()))
+                                        it.partition(),
+                                        it.holder(),
+                                        it.source(),
+                                        it.from(),
+                                        it.to()))
                         .toList();
         Map<Integer, String> failures =
                 brokers.change(

@@ -120,7 +120,13 @@ public final class Undeletions implements Feature, UndeleteService {
         return withCurrentImage(
                 blocking,
                 image ->
-                        new Undeletion(log, brokers, topics.by(caller), schemasTopic, image, request)
+                        new Undeletion(
+                                        log,
+                                        brokers,
+                                        topics.by(caller),
+                                        schemasTopic,
+                                        image,
+                                        request)
                                 .run());
     }
 
@@ -207,7 +213,8 @@ public final class Undeletions implements Feature, UndeleteService {
                 brokers.change(
                         image,
                         Brokers.all(image),
-                        new ChangeKeptFiles.Request(image.appliedIndex(), List.of(), List.of(), setAside));
+                        new ChangeKeptFiles.Request(
+                                image.appliedIndex(), List.of(), List.of(), setAside));
         Set<TopicId> discarded = new HashSet<>();
         responses.received().values().forEach(each -> discarded.addAll(each.discarded()));
         for (DiscardDeletedTopics.Entry each : setAside) {

@@ -138,7 +138,10 @@ class UndeletionsTest {
 
         UndeleteTopic.Response plan = plan("orders");
 
-        assertThat(plan.warnings()).singleElement().asString().contains("never have been committed");
+        assertThat(plan.warnings())
+                .singleElement()
+                .asString()
+                .contains("never have been committed");
         assertFails(ErrorCode.INVALID_TOPIC, "another name", () -> planAs("orders", "orders"));
         undelete(plan, plan.warnings());
         assertThat(cluster.image().topic(id).orElseThrow().name()).isEqualTo("orders-undeleted-2");
@@ -160,7 +163,8 @@ class UndeletionsTest {
         cluster.setAside("__consumer_offsets", Kind.UNKNOWN, 1);
 
         assertFails(ErrorCode.INVALID_TOPIC, "invalid character", () -> planAs("orders", "a/b"));
-        assertFails(ErrorCode.INVALID_TOPIC, "internal", () -> planAs("orders", "__consumer_offsets"));
+        assertFails(
+                ErrorCode.INVALID_TOPIC, "internal", () -> planAs("orders", "__consumer_offsets"));
         assertFails(ErrorCode.INVALID_TOPIC, "another name", () -> planAs("orders", "_schemas"));
         assertThat(plan("__consumer_offsets").newName()).isEqualTo("__consumer_offsets-undeleted");
         cluster.admission =
@@ -235,9 +239,12 @@ class UndeletionsTest {
                 new UndeleteTopic.Response("old", id, "new", 1, false, List.of(), List.of()),
                 List.of());
         cluster.apply(new MetadataCommand.DeleteTopic("new", id));
-        caller = new FakeCaller((action, _, name) -> action == Operation.DELETE && name.equals("old"));
+        caller =
+                new FakeCaller(
+                        (action, _, name) -> action == Operation.DELETE && name.equals("old"));
 
-        assertFails(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "DELETE", () -> discard("new", id, false));
+        assertFails(
+                ErrorCode.TOPIC_AUTHORIZATION_FAILED, "DELETE", () -> discard("new", id, false));
         discard("old", cluster.image().kept().retentionOf(id).orElseThrow().id(), false);
 
         assertThat(cluster.image().kept().topics()).hasSize(2);
@@ -251,7 +258,8 @@ class UndeletionsTest {
                         "orders", List.of(new ConfigEdit.Put("retention.ms", "7"))));
         TopicId id = cluster.image().kept().retentionOf(source).orElseThrow().id();
         cluster.keep(id, "orders", Kind.RETENTION, 1);
-        cluster.files.add(new KeptReplica(2, id, "orders", 0, Kind.RETENTION, 10, 15, 15, true, 0, 50));
+        cluster.files.add(
+                new KeptReplica(2, id, "orders", 0, Kind.RETENTION, 10, 15, 15, true, 0, 50));
         UndeleteTopic.Response plan = plan("orders");
         assertThat(plan.warnings()).noneMatch(each -> each.contains("do not come back"));
 

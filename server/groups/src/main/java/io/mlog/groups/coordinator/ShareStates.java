@@ -151,7 +151,9 @@ final class ShareStates implements Persister {
                 InitializeShareGroupStateResult::topicsData);
     }
 
-    /** The state coordinators drop the state of a topic that is gone, and reject requests for it. */
+    /**
+     * The state coordinators drop the state of a topic that is gone, and reject requests for it.
+     */
     @Override
     public CompletableFuture<DeleteShareGroupStateResult> deleteState(
             DeleteShareGroupStateParameters request) {

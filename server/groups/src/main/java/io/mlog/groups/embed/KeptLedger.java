@@ -66,7 +66,8 @@ final class KeptLedger {
     synchronized boolean note(CoordinatorRecord record) {
         long before = serial;
         var value = record.value() == null ? null : record.value().message();
-        if (record.key() instanceof OffsetCommitKey at && value instanceof OffsetCommitValue offset) {
+        if (record.key() instanceof OffsetCommitKey at
+                && value instanceof OffsetCommitValue offset) {
             // An offset with its own retention time is stored without a topic ID.
             Uuid id = offset.topicId();
             note(new Topic(id.equals(Uuid.ZERO_UUID) ? topics.id(at.topic()) : id, at.topic()));
@@ -106,8 +107,8 @@ final class KeptLedger {
     }
 
     /**
-     * Takes the present topics; the first call ends the load. Offsets of a topic that is unknown
-     * at the load stay as they are, because nothing shows that the topic was deleted.
+     * Takes the present topics; the first call ends the load. Offsets of a topic that is unknown at
+     * the load stay as they are, because nothing shows that the topic was deleted.
      */
     synchronized void follow(TopicStates next) {
         topics = next;

@@ -175,17 +175,18 @@ final class KeptPartition {
 
     private CompletableFuture<Void> move(
             Move move, @Nullable Map<String, List<OffsetFetchResponsePartitions>> committed) {
-        return write(steps -> {
-                    // The topic may have been undeleted under its old name meanwhile.
-                    if (!kept.moves().contains(move)) {
-                        return new CoordinatorResult<>(List.of(), move.groups());
-                    }
-                    boolean keep = !kept.topics().isGone(move.topic().id());
-                    KeptSteps.Moved moved = steps.move(move.topic(), keep, committed);
-                    var _ = insert(moved.kept());
-                    return new CoordinatorResult<>(
-                            moved.removals(), moved.waiting(), null, true, false);
-                })
+        return write(
+                        steps -> {
+                            // The topic may have been undeleted under its old name meanwhile.
+                            if (!kept.moves().contains(move)) {
+                                return new CoordinatorResult<>(List.of(), move.groups());
+                            }
+                            boolean keep = !kept.topics().isGone(move.topic().id());
+                            KeptSteps.Moved moved = steps.move(move.topic(), keep, committed);
+                            var _ = insert(moved.kept());
+                            return new CoordinatorResult<>(
+                                    moved.removals(), moved.waiting(), null, true, false);
+                        })
                 .thenAccept(waiting -> kept.moved(move, waiting));
     }
 

@@ -42,7 +42,8 @@ record KeptRecord(RecordKey key, byte @Nullable [] value) {
     private static final int MAX_NUMBERS_BYTES = 25;
 
     /** Ordered by group first. */
-    record RecordKey(String group, Uuid topicId, boolean share, int block) implements Comparable<RecordKey> {
+    record RecordKey(String group, Uuid topicId, boolean share, int block)
+            implements Comparable<RecordKey> {
         private static final Comparator<RecordKey> ORDER =
                 Comparator.comparing(RecordKey::group)
                         .thenComparing(RecordKey::share)

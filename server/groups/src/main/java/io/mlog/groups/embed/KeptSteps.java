@@ -1,8 +1,8 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.embed.KeptLedger.Topic;
-import io.mlog.groups.embed.KeptRecord.RecordKey;
 import io.mlog.groups.embed.KeptRecord.Offset;
+import io.mlog.groups.embed.KeptRecord.RecordKey;
 import io.mlog.groups.memory.PartitionLedger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -144,7 +144,10 @@ record KeptSteps(GroupCoordinatorShard shard, PartitionLedger groups, KeptLedger
     /** The records that return the offsets to the group; empty if that must be tried later. */
     Optional<List<CoordinatorRecord>> restore(RecordKey key, long nowMs) {
         Topic topic =
-                kept.topics().name(key.topicId()).map(n -> new Topic(key.topicId(), n)).orElse(null);
+                kept.topics()
+                        .name(key.topicId())
+                        .map(n -> new Topic(key.topicId(), n))
+                        .orElse(null);
         if (topic == null || kept.isMoving(key.group(), topic)) {
             return Optional.empty();
         }

@@ -340,7 +340,8 @@ final class KeptOffsetsTest {
             deleted.add(sales);
             retried(() ->
                     broker.groups.commit(
-                            new GroupCommit(GROUP, Optional.empty(), all, broker.caller, metadata)));
+                            new GroupCommit(
+                                    GROUP, Optional.empty(), all, broker.caller, metadata)));
             broker.keepTopic(sales);
         }
         eventually(() -> broker.groups.usage().fullestBytes() == before);
@@ -481,7 +482,9 @@ final class KeptOffsetsTest {
     private void sendInTransaction(long offset) {
         var partition = new TxnOffsetCommitRequestPartition().setCommittedOffset(offset);
         var topic =
-                new TxnOffsetCommitRequestTopic().setName("sales").setPartitions(List.of(partition));
+                new TxnOffsetCommitRequestTopic()
+                        .setName("sales")
+                        .setPartitions(List.of(partition));
         await(
                 broker.ask(
                         ApiKeys.TXN_OFFSET_COMMIT,
@@ -499,7 +502,13 @@ final class KeptOffsetsTest {
         await(
                 broker.groups.complete(
                         new MarkerCommand(
-                                partition, 1, (short) 0, commit, 0, false, MarkerCommand.NO_SERIAL)));
+                                partition,
+                                1,
+                                (short) 0,
+                                commit,
+                                0,
+                                false,
+                                MarkerCommand.NO_SERIAL)));
     }
 
     private void awaitKeptRecords(int count) {

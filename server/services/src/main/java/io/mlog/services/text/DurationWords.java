@@ -24,7 +24,8 @@ public final class DurationWords {
             if (ms >= step.fromMs) {
                 return ms % step.unitMs == 0
                         ? Plural.of(ms / step.unitMs, step.unit)
-                        : String.format(Locale.ROOT, "%.1f %ss", (double) ms / step.unitMs, step.unit);
+                        : String.format(
+                                Locale.ROOT, "%.1f %ss", (double) ms / step.unitMs, step.unit);
             }
         }
         return Plural.of(ms, "millisecond");

@@ -73,7 +73,6 @@ public record Extent(
         return lender == null ? lister : new TopicIdPartition(lender, lister.partition());
     }
 
-
     /**
      * Whether each extent has batches, and ends after the one before it and after {@code offset}.
      */

@@ -75,7 +75,8 @@ public final class HeldCopy {
             throw new IOException("offset %d is no longer kept".formatted(offset));
         }
         HeldSegment segment = segments.get(index);
-        long end = index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : Long.MAX_VALUE;
+        long end =
+                index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : Long.MAX_VALUE;
         Path path = log.log(segment);
         try (StoreFile file = store.open(path, FileStore.Open.READ)) {
             var first = new BatchBoundary(position == 0 ? segment.baseOffset() : offset, position);
@@ -124,7 +125,13 @@ public final class HeldCopy {
         for (HeldSegment segment : present) {
             long offset = Math.max(from, previousEnd);
             while (offset < Math.min(to, segment.baseOffset())) {
-                offset = copySegment(previousEnd, offset, Math.min(to, segment.baseOffset()), source, guard);
+                offset =
+                        copySegment(
+                                previousEnd,
+                                offset,
+                                Math.min(to, segment.baseOffset()),
+                                source,
+                                guard);
                 previousEnd = offset;
             }
             previousEnd = Math.max(previousEnd, segment.endOffset());
@@ -169,7 +176,10 @@ public final class HeldCopy {
                 trimGap(batches, at, next, end);
                 long first = BatchHeader.baseOffset(batches, at);
                 long after = BatchHeader.lastOffset(batches, at) + 1;
-                if (first > next || first < (next == start ? previousEnd : next) || after <= next || after > end) {
+                if (first > next
+                        || first < (next == start ? previousEnd : next)
+                        || after <= next
+                        || after > end) {
                     throw new IOException("the replicas have different batches at offset " + next);
                 }
                 base = Math.min(base, first);
@@ -190,7 +200,8 @@ public final class HeldCopy {
         long from = Math.max(start, BatchHeader.baseOffset(batches, at));
         long to = Math.min(end, BatchHeader.lastOffset(batches, at) + 1);
         if (GapBatch.is(batches, at) && from < to) {
-            GapBatch.put(batches, at, from, (int) (to - from), BatchHeader.leaderEpoch(batches, at));
+            GapBatch.put(
+                    batches, at, from, (int) (to - from), BatchHeader.leaderEpoch(batches, at));
         }
     }
 }

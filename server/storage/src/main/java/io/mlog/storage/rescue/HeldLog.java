@@ -85,7 +85,8 @@ public final class HeldLog {
         Map<HeldSegment, Path> all = new HashMap<>(offered);
         all.putAll(present);
         List<HeldSegment> wanted = within(limits, all);
-        List<HeldSegment> arriving = wanted.stream().filter(it -> !present.containsKey(it)).toList();
+        List<HeldSegment> arriving =
+                wanted.stream().filter(it -> !present.containsKey(it)).toList();
         if (!arriving.isEmpty() || wanted.size() < present.size()) {
             deleteAllBut(wanted, arriving);
         }
@@ -109,7 +110,11 @@ public final class HeldLog {
             if (old.baseOffset() < to && start < old.startOffset()) {
                 var label =
                         new HeldSegment(
-                                old.baseOffset(), start, old.endOffset(), old.lastEpoch(), old.newestMs());
+                                old.baseOffset(),
+                                start,
+                                old.endOffset(),
+                                old.lastEpoch(),
+                                old.newestMs());
                 store.rename(old.file(directory, LABEL), label.file(directory, LABEL));
                 store.syncDirectory(directory);
             }

@@ -82,12 +82,16 @@ public final class SetAsideLogs {
             for (Path file : store.exists(nameFile(child)) ? store.list(child) : List.<Path>of()) {
                 boolean cut = SegmentFiles.isCutFile(file);
                 if (cut || (unknown && isSegment(file))) {
-                    name = name == null ? PartitionDirectories.readName(store, nameFile(child)) : name;
+                    name =
+                            name == null
+                                    ? PartitionDirectories.readName(store, nameFile(child))
+                                    : name;
                     found.computeIfAbsent(new Origin(name, cut), _ -> new ArrayList<>()).add(file);
                 }
             }
         } catch (NoSuchFileException | DamagedFileException _) {
-            return Map.of(); // The partition was deleted meanwhile, or only an operator can name it.
+            return Map
+                    .of(); // The partition was deleted meanwhile, or only an operator can name it.
         }
         return Collections.unmodifiableMap(found);
     }
@@ -165,7 +169,8 @@ public final class SetAsideLogs {
             parents.add(parent(file));
         }
         for (Path parent : parents) {
-            if (isUnknown(parent) && store.list(parent).stream().noneMatch(SetAsideLogs::hasRecords)) {
+            if (isUnknown(parent)
+                    && store.list(parent).stream().noneMatch(SetAsideLogs::hasRecords)) {
                 store.deleteTree(parent);
                 store.syncDirectory(directory.root());
             } else {
@@ -178,7 +183,11 @@ public final class SetAsideLogs {
     private long startOffset(List<Path> files) throws IOException {
         long start = 0;
         for (Path parent :
-                files.stream().filter(SetAsideLogs::isSegment).map(this::parent).distinct().toList()) {
+                files.stream()
+                        .filter(SetAsideLogs::isSegment)
+                        .map(this::parent)
+                        .distinct()
+                        .toList()) {
             start = Math.max(start, KeptState.read(store, parent).startOffset());
         }
         return start;

@@ -250,7 +250,8 @@ final class HeldLogTest {
     }
 
     private void collect(Limits limits) throws IOException {
-        disk.log.held()
+        disk.log
+                .held()
                 .handOver(waiting -> {
                     held().collect(waiting, limits);
                     for (Path file : waiting) {
@@ -260,7 +261,9 @@ final class HeldLogTest {
     }
 
     private List<Tuple> ranges() throws IOException {
-        return held().ranges(0).stream().map(it -> tuple(it.startOffset(), it.endOffset())).toList();
+        return held().ranges(0).stream()
+                .map(it -> tuple(it.startOffset(), it.endOffset()))
+                .toList();
     }
 
     private List<MarkerBatch> outcomes(Set<Long> producerIds, long offset) throws IOException {

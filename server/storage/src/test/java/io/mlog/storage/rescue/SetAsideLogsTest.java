@@ -69,7 +69,9 @@ final class SetAsideLogsTest {
         transitions.keep(transitions.close(disk.log, 6, KeptState.NOT_EXACT));
         disk.directory.kept().setAside(disk.directory.kept().list().getFirst());
 
-        assertThat(logs().ranges(files())).extracting(RescuedRange::startOffset).containsExactly(2L);
+        assertThat(logs().ranges(files()))
+                .extracting(RescuedRange::startOffset)
+                .containsExactly(2L);
         copy();
 
         assertThat(Returned.from(disk).records()).isEqualTo(Disk.expected(2, 6));

@@ -98,7 +98,8 @@ final class Claimant {
         if (topics.contains(partition.topicId())) {
             addListed(used, partition);
         }
-        // Objects pass from a lender's manifests to a borrower's, so the loans are listed afterwards.
+        // Objects pass from a lender's manifests to a borrower's, so the loans are listed
+        // afterwards.
         if (usesLender(partition.topicId())) {
             for (TopicIdPartition borrower :
                     Loans.of(objects.store(), cluster).borrowersOf(partition)) {

@@ -84,8 +84,8 @@ final class LostUploads {
         }
         Map<TopicIdPartition, Long> open = suspects == null ? storedPartitions() : suspects;
         MetadataImage image = images.get();
-        open.replaceAll((id, end) -> 
-                StoredTopics.logOf(image, id).end() >= end ? compare(id, image) : end);
+        open.replaceAll(
+                (id, end) -> StoredTopics.logOf(image, id).end() >= end ? compare(id, image) : end);
         open.values().removeIf(end -> end < 0);
         objects.confirm();
         suspects = open;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Protects the objects of a topic that was deleted and then linked again, or adopted from
- * directories that were set aside. It has its former ID and directory, and its sequences start again, so older metadata takes its objects for garbage. One
- * use; blocks.
+ * directories that were set aside. It has its former ID and directory, and its sequences start
+ * again, so older metadata takes its objects for garbage. One use; blocks.
  */
 final class RelinkedObjects {
     private final RemoteObjects objects;

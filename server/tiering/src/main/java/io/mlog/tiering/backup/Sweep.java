@@ -41,7 +41,7 @@ final class Sweep {
 
     private boolean isClaimed(String name) throws IOException {
         // A restored cluster has manifests of its own.
-        if (name.endsWith(".manifest") 
+        if (name.endsWith(".manifest")
                 && users.claimants().stream().noneMatch(Claimant::isRestoring)) {
             return false;
         }

@@ -350,7 +350,8 @@ public final class StoredRecords {
                 held.add(read.records());
                 Upload.add(object, read, offset);
             }
-            // Footers have the manifest's name, which stays if the topic is undeleted under another.
+            // Footers have the manifest's name, which stays if the topic is undeleted under
+            // another.
             TopicPartition name = objects.manifest(replica.id(), remote.version()).partition();
             if (!object.uploadAs(name, replica.id(), lost)) {
                 return false;

@@ -161,7 +161,8 @@ final class Upload {
 
     /** The change that commits the result of {@link #run}. */
     RemoteChange change(RemoteLog written) {
-        RemoteChange.Uploaded uploaded = new RemoteChange.Uploaded(partition.tiered().id(), written);
+        RemoteChange.Uploaded uploaded =
+                new RemoteChange.Uploaded(partition.tiered().id(), written);
         return task.keeper == null || kept == null
                 ? uploaded
                 : new RemoteChange.Kept(uploaded, task.keeper.id(), kept);

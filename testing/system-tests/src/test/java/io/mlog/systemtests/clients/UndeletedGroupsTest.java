@@ -83,9 +83,12 @@ class UndeletedGroupsTest {
     private static long readOneAndCommit(Stage stage, String topic, long offset) {
         Map<String, Object> settings =
                 Map.of(
-                        "group.id", READERS,
-                        "auto.offset.reset", "earliest",
-                        "enable.auto.commit", false);
+                        "group.id",
+                        READERS,
+                        "auto.offset.reset",
+                        "earliest",
+                        "enable.auto.commit",
+                        false);
         try (KafkaConsumer<byte[], byte[]> consumer =
                 KafkaClients.consumer(stage.addresses(), settings)) {
             consumer.subscribe(List.of(topic));

@@ -57,7 +57,9 @@ class UndeletedProducersTest {
     @Test
     void aDiskThatFillsWithKeptDataRejectsNoWrite(@TempDir Path data) throws Exception {
         try (BrokerProcess broker =
-                BrokerProcess.in(data).disk("small:" + (40 << 20)).flag("--flush-method", "files")) {
+                BrokerProcess.in(data)
+                        .disk("small:" + (40 << 20))
+                        .flag("--flush-method", "files")) {
             broker.start();
             Map<String, Object> noRetries = Map.of("retries", 0, "enable.idempotence", false);
             try (Admin admin = KafkaClients.admin(broker.address());

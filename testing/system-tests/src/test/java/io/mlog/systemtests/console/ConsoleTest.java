@@ -388,7 +388,9 @@ class ConsoleTest {
                 .see("use only a-z")
                 .play("noMarkupRan")
                 .accessible();
-        browser.fill("Name of the restored topic", "rescued").press("Restore topic").see("precious");
+        browser.fill("Name of the restored topic", "rescued")
+                .press("Restore topic")
+                .see("precious");
 
         admin.alterTopic("mistake", Map.of("retention.ms", Optional.of("3600000")));
         Await.until(

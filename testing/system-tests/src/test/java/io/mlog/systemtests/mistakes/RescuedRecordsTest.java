@@ -44,7 +44,8 @@ class RescuedRecordsTest {
     void aBrokerThatMissedAPurgeAndAWrongRetentionKeepsOnlyWhatWasNotPurged() throws Exception {
         try (TestCluster cluster = TestCluster.in(directory, 3)) {
             cluster.nodes()
-                    .forEach(node -> cluster.node(node).flag("--retention-check-interval-ms", "50"));
+                    .forEach(
+                            node -> cluster.node(node).flag("--retention-check-interval-ms", "50"));
             cluster.start();
             String address = cluster.node(1).address();
             try (Admin admin = KafkaClients.admin(address)) {
@@ -74,12 +75,15 @@ class RescuedRecordsTest {
     void theRangesFromBeforeAndAfterAReassignmentAreJoined() throws Exception {
         try (TestCluster cluster = TestCluster.in(directory, 2)) {
             cluster.nodes()
-                    .forEach(node -> cluster.node(node).flag("--retention-check-interval-ms", "50"));
+                    .forEach(
+                            node -> cluster.node(node).flag("--retention-check-interval-ms", "50"));
             cluster.start();
             String address = cluster.node(1).address();
             try (Admin admin = KafkaClients.admin(address);
-                    var committing = KafkaClients.producer(address, Map.of("transactional.id", "a"));
-                    var aborting = KafkaClients.producer(address, Map.of("transactional.id", "b"))) {
+                    var committing =
+                            KafkaClients.producer(address, Map.of("transactional.id", "a"));
+                    var aborting =
+                            KafkaClients.producer(address, Map.of("transactional.id", "b"))) {
                 List<Integer> first = List.of(brokerId(admin, cluster.node(1)));
                 admin.createTopics(List.of(new NewTopic("orders", Map.of(0, first)))).all().get();
                 new Workload(address).write("orders", 0, 10);
@@ -132,8 +136,10 @@ class RescuedRecordsTest {
             String address = broker.address();
             new Workload(address).write("orders", 0, 10);
             try (Admin admin = KafkaClients.admin(address);
-                    var committing = KafkaClients.producer(address, Map.of("transactional.id", "a"));
-                    var aborting = KafkaClients.producer(address, Map.of("transactional.id", "b"))) {
+                    var committing =
+                            KafkaClients.producer(address, Map.of("transactional.id", "a"));
+                    var aborting =
+                            KafkaClients.producer(address, Map.of("transactional.id", "b"))) {
                 int number = 10;
                 for (var producer : List.of(aborting, committing)) {
                     producer.initTransactions();
@@ -181,7 +187,8 @@ class RescuedRecordsTest {
     @Test
     void theCommandInTheFindingBringsAnUnknownPartitionBack() throws Exception {
         try (TestBroker other =
-                        TestBroker.in(directory.resolve("other")).flag("--create-topics", "orders");
+                        TestBroker.in(directory.resolve("other"))
+                                .flag("--create-topics", "orders");
                 TestBroker broker = TestBroker.in(directory.resolve("own"))) {
             other.start();
             new Workload(other.address()).write("orders", 0, 30);
@@ -255,9 +262,12 @@ class RescuedRecordsTest {
     private static List<Integer> numbers(String address, String topic) {
         List<TopicPartition> partition = List.of(new TopicPartition(topic, 0));
         List<Integer> numbers = new ArrayList<>();
-        try (var all = KafkaClients.consumer(address, Map.of("isolation.level", "read_uncommitted"));
+        try (var all =
+                        KafkaClients.consumer(
+                                address, Map.of("isolation.level", "read_uncommitted"));
                 var committed =
-                        KafkaClients.consumer(address, Map.of("isolation.level", "read_committed"))) {
+                        KafkaClients.consumer(
+                                address, Map.of("isolation.level", "read_committed"))) {
             long end = all.endOffsets(partition).get(partition.getFirst());
             committed.assign(partition);
             committed.seekToBeginning(partition);

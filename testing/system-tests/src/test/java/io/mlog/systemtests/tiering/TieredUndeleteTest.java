@@ -74,7 +74,8 @@ class TieredUndeleteTest {
             TieredTopic payments = TieredTopic.create(admin, "payments", List.of(1), Map.of());
             commitAbortAndCommit(broker, payments);
             payments.awaitOnlyRemote(6);
-            List<String> committed = Reading.lines(broker.address(), payments, 0, Reading.COMMITTED);
+            List<String> committed =
+                    Reading.lines(broker.address(), payments, 0, Reading.COMMITTED);
             assertThat(committed).hasSize(2);
             payments.set(WRONG);
             awaitRemoval(payments, 6);
@@ -189,9 +190,15 @@ class TieredUndeleteTest {
                         Launch.bin("mlog", "topic", "undelete", topic, "--as", name, "--yes")
                                 .with("-b", broker.address()))
                 .ok();
-        Await.eventually(name + " is listed", () -> admin.listTopics().names().get().contains(name));
+        Await.eventually(
+                name + " is listed", () -> admin.listTopics().names().get().contains(name));
         String id =
-                admin.describeTopics(List.of(name)).allTopicNames().get().get(name).topicId().toString();
+                admin.describeTopics(List.of(name))
+                        .allTopicNames()
+                        .get()
+                        .get(name)
+                        .topicId()
+                        .toString();
         return new TieredTopic(admin, name, id);
     }
 }

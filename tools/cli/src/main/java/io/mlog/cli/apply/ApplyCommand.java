@@ -109,9 +109,7 @@ public final class ApplyCommand implements Callable<Integer> {
                         .orElse(List.of());
         // Effects that never required --yes, such as moving keys, are not part of the diff.
         List<String> notices = plan.needsConfirmation() ? List.of() : effects;
-        (notices.isEmpty() && !effects.isEmpty()
-                        ? plan.lines(preview.orElseThrow())
-                        : plan.lines())
+        (notices.isEmpty() && !effects.isEmpty() ? plan.lines(preview.orElseThrow()) : plan.lines())
                 .forEach(out::println);
         String changes = Plural.of(plan.size(), "change");
         if (plan.size() == 0 || dryRun) {

@@ -144,7 +144,8 @@ final class Plan {
 
     boolean needsConfirmation() {
         return (prune && undeclared > 0)
-                || entries().stream().anyMatch(each -> !each.warnings.isEmpty() || !each.losses.isEmpty());
+                || entries().stream()
+                        .anyMatch(each -> !each.warnings.isEmpty() || !each.losses.isEmpty());
     }
 
     /** The changes that can affect records; empty if there are none. */

@@ -106,7 +106,9 @@ final class DeleteTopicCommand implements Callable<Integer> {
         List<String> preview = new LossCheck(admin).ofDeletion(name, permanently);
         return preview.isEmpty()
                 ? confirmation.askIfInteractive(
-                        connect, admin, "This deletes topic %s and all its records.".formatted(name))
+                        connect,
+                        admin,
+                        "This deletes topic %s and all its records.".formatted(name))
                 : confirmation.warnAndAsk(connect, admin, preview);
     }
 

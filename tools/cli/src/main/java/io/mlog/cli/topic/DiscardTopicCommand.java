@@ -70,8 +70,7 @@ final class DiscardTopicCommand implements Callable<Integer> {
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             ListDeletedTopics.Response listed = admin.deletedTopics().list(topic);
-            List<Entry> selected =
-                    listed.entries().stream().filter(this::selects).toList();
+            List<Entry> selected = listed.entries().stream().filter(this::selects).toList();
             boolean withSetAside = setAside || entry.id().isPresent();
             List<Entry> entries =
                     selected.stream().filter(each -> withSetAside || !each.isSetAside()).toList();

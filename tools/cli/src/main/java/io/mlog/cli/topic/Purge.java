@@ -89,7 +89,9 @@ record Purge(DescribeTopic.Response topic, List<Range> ranges) {
     PreviewChanges.Request preview() {
         return PreviewChanges.Request.ofRecords(
                 ranges.stream()
-                        .map(it -> new PartitionOffset(topic.topic(), it.partition().partition(), it.end()))
+                        .map(it ->
+                                new PartitionOffset(
+                                        topic.topic(), it.partition().partition(), it.end()))
                         .toList());
     }
 

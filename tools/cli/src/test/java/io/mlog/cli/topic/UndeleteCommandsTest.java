@@ -121,7 +121,8 @@ final class UndeleteCommandsTest {
 
         assertThat(declined.out()).isEmpty();
         assertThat(declined.err())
-                .containsSubsequence("Warning: ", "is 1 hour,", "correct the retention first", "add --yes");
+                .containsSubsequence(
+                        "Warning: ", "is 1 hour,", "correct the retention first", "add --yes");
         assertThat(ids("short")).hasSize(1);
         assertThat(run(0, "topic undelete short --yes --output json").out())
                 .contains("\"newName\":\"short-undeleted\"", "correct the retention first");

@@ -51,8 +51,8 @@ import java.util.zip.CRC32C;
  * says whether it is leaving.
  *
  * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs, and a broker has one
- * more byte that says whether it is lost. The {@link LinkFields} come next, and from level 12
- * on the {@link KeptFields}.
+ * more byte that says whether it is lost. The {@link LinkFields} come next, and from level 12 on
+ * the {@link KeptFields}.
  *
  * <p>Earlier builds kept the offsets that groups had committed here; they are read and dropped.
  */

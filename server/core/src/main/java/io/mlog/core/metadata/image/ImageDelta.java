@@ -56,7 +56,8 @@ public record ImageDelta(List<Gone> gone, List<Replica> changed, List<Integer> b
         Replicas replicas = new Replicas(brokerId);
         for (TopicChange change : TopicChange.between(older, newer)) {
             TopicImage now = change.after();
-            KeptImage.Returned returned = now == null ? null : newer.kept().returned().get(now.id());
+            KeptImage.Returned returned =
+                    now == null ? null : newer.kept().returned().get(now.id());
             if (now != null
                     && returned != null
                     && !returned.equals(older.kept().returned().get(now.id()))) {

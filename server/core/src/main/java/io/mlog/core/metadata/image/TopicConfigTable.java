@@ -5,9 +5,9 @@ import java.util.List;
 
 /**
  * The configs that a topic may have: {@code deletion.protection}, {@code flush}, {@code
- * schema.validation}, and all of Apache Kafka 4.4 with its defaults, except where the documentation says otherwise. What has no effect
- * here is kept and shown, so that tools which copy topics or set what their manuals say do their
- * work.
+ * schema.validation}, and all of Apache Kafka 4.4 with its defaults, except where the documentation
+ * says otherwise. What has no effect here is kept and shown, so that tools which copy topics or set
+ * what their manuals say do their work.
  */
 final class TopicConfigTable {
     private static final long MOST = Long.MAX_VALUE;

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * The table of topic configuration: every name, default, range and meaning. Names and values are
- * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code
- * flush} and {@code schema.validation} are ours.
+ * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code flush}
+ * and {@code schema.validation} are ours.
  */
 public final class TopicConfigs {
     /** Age at which records may be deleted. */
@@ -217,7 +217,9 @@ public final class TopicConfigs {
         return "true".equals(configs.get(REMOTE_STORAGE_ENABLE));
     }
 
-    /** Whether a topic sets {@code deletion.protection}. Coordinators must prune internal topics. */
+    /**
+     * Whether a topic sets {@code deletion.protection}. Coordinators must prune internal topics.
+     */
     public static boolean isProtected(TopicImage topic) {
         return topic.configs().getOrDefault(DELETION_PROTECTION, "").trim().equalsIgnoreCase("true")
                 && !InternalTopics.contains(topic.name());
