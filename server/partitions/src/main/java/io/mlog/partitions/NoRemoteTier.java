@@ -27,6 +27,16 @@ final class NoRemoteTier implements RemoteTier {
     }
 
     @Override
+    public boolean keepsExpired(TopicId topic) {
+        return false;
+    }
+
+    @Override
+    public boolean keepsBelow(TopicIdPartition partition, long offset) {
+        return false;
+    }
+
+    @Override
     public CompletableFuture<Void> commit(RemoteChange change) {
         throw unused();
     }

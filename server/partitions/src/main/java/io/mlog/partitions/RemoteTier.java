@@ -36,14 +36,10 @@ public interface RemoteTier {
     TierPolicy policy(String topic, TopicSettings settings);
 
     /** Whether the objects that retention removes from this topic are kept for an undeletion. */
-    default boolean keepsExpired(TopicId topic) {
-        return false;
-    }
+    boolean keepsExpired(TopicId topic);
 
     /** Whether the store keeps expired records of the partition below this offset. */
-    default boolean keepsBelow(TopicIdPartition partition, long offset) {
-        return false;
-    }
+    boolean keepsBelow(TopicIdPartition partition, long offset);
 
     /** Completes when {@link #log} shows the outcome. A change that does not apply is ignored. */
     CompletableFuture<Void> commit(RemoteChange change);

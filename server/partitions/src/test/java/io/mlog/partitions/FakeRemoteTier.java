@@ -83,6 +83,16 @@ final class FakeRemoteTier implements RemoteTier {
 
     /** Applies only gaps. The rest never completes: the test applies the next leader epoch. */
     @Override
+    public boolean keepsExpired(TopicId topic) {
+        return false;
+    }
+
+    @Override
+    public boolean keepsBelow(TopicIdPartition partition, long offset) {
+        return false;
+    }
+
+    @Override
     public CompletableFuture<Void> commit(RemoteChange change) {
         changes.add(change);
         if (change instanceof RemoteChange.Skipped skipped) {
