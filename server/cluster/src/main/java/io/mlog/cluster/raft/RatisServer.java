@@ -193,6 +193,7 @@ final class RatisServer {
     private void closeRatis() {
         try {
             server.close();
+            RatisInternals.closed(division);
         } catch (IOException | RuntimeException e) {
             LOG.warn("closing the metadata log in {} failed", settings.directory(), e);
         }

@@ -65,6 +65,17 @@ public final class RatisInternals {
         ((RaftServerImpl) division).getRole().setLeaderElectionPause(paused);
     }
 
+    /**
+     * Stops the election timer of a closed server. Ratis stops it first, so a leader or candidate
+     * that steps down during the close starts a timer whose thread never ends.
+     */
+    public static void closed(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            var _ = server.getRole().shutdownFollowerState();
+        }
+    }
+
     /** Appends the leader's entries, and takes the role that they give this node. */
     public static AppendEntriesReplyProto append(
             RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
