@@ -3,6 +3,7 @@ package io.mlog.systemtests.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -73,7 +74,11 @@ class UndeletedProducersTest {
                 }
             }
 
-            assertThat(data.toFile().list((_, name) -> name.endsWith(".kept"))).hasSizeLessThan(5);
+            // The headroom above the reserve is restored in the background.
+            Await.until(
+                    Duration.ofSeconds(60),
+                    "at most four kept topics",
+                    () -> data.toFile().list((_, name) -> name.endsWith(".kept")).length < 5);
         }
     }
 

@@ -277,6 +277,14 @@ class RollbackToKafkaTest {
         count(mlog, 2, state);
         // The application finds these lines only on Kafka.
         mlog.produce(topic, 0, 50);
+        // Streams does not leave its group when it closes, so its session must expire first.
+        Await.until(
+                Site.LIMIT,
+                "the group on Kafka has no members",
+                () -> {
+                    var groups = kafka.admin().describeConsumerGroups(List.of(topic)).all().get();
+                    return groups.get(topic).members().isEmpty();
+                });
         rollBack(mlog).ok();
         count(kafka, 4, state);
     }
