@@ -208,10 +208,12 @@ class RescuedRecordsTest {
                                 .filter(entry -> entry.cause().equals("truncation"))
                                 .toList();
                 assertThat(cut).hasSize(1);
-                why.shell(
-                                "mlog topic discard orders --set-aside --yes --id="
-                                        + cut.getFirst().topicId())
-                        .ok();
+                String id = cut.getFirst().topicId().toString();
+                why.shell("mlog topic discard orders --set-aside --yes --id=" + id).ok();
+                Await.until(
+                        LIMIT,
+                        "a finding without the discarded file",
+                        () -> !why.await("DATA_SET_ASIDE").sentence().contains(id));
             }
 
             why.run(why.await("DATA_SET_ASIDE"), "mlog topic undelete", "--yes").ok();
