@@ -132,6 +132,9 @@ final class UndeleteTest {
                                     .toList());
         }
         assertRecords("orders-undeleted", written);
+        Ran erasure = mlog("topic", "discard", "--all", "--set-aside", "--yes");
+        assertThat(erasure.exit()).as("an erasure that could not ask a broker").isOne();
+        assertThat(erasure.err()).contains("node-" + formerLeader + " may remain");
 
         List<Stored> appended = produce("orders-undeleted", PARTITIONS, 1);
         assertThat(appended).allMatch(record -> record.offset == RECORDS_PER_PARTITION);

@@ -298,7 +298,7 @@ class KeptTopicsTest {
     }
 
     @Test
-    void theOldestEntriesGiveWayWhenTheirMemoryIsFull() {
+    void theOldestEntriesAreDroppedWhenTheirMemoryIsFull() {
         for (String name : List.of("c", "a", "b")) {
             cluster.done(cluster.topic(name, 1, 1));
             delete(name);

@@ -93,6 +93,12 @@ final class DiscardTopicCommand implements Callable<Integer> {
             List<Discard> earlier =
                     listed.discards().stream().filter(each -> selects(each.topicId())).toList();
             earlier.forEach(each -> discards.tell(each, List.of()));
+            if (setAside && !listed.unreachable().isEmpty()) {
+                say(
+                        "Data that is set aside on %s may remain: repeat the command when every broker is online."
+                                .formatted(String.join(", ", listed.unreachable())));
+                return 1;
+            }
             if (entries.isEmpty() && earlier.isEmpty()) {
                 say("Nothing was discarded: 'mlog topic deleted' lists what is kept.");
                 return all ? 0 : 1;
