@@ -201,6 +201,19 @@ final class CachedFile implements StoreFile {
         everSynced = true;
     }
 
+    /** A file without a descriptor has no dirty pages. */
+    @Override
+    public boolean startWriteback(long position, long bytes) {
+        if (!tryPin()) {
+            return false;
+        }
+        try {
+            return pinned().startWriteback(position, bytes);
+        } finally {
+            unpin();
+        }
+    }
+
     private void throwKeptFailure() throws IOException {
         IOException kept = failure;
         if (kept != null) {

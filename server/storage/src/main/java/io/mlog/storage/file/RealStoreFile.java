@@ -83,6 +83,11 @@ final class RealStoreFile implements StoreFile {
     }
 
     @Override
+    public boolean startWriteback(long position, long bytes) {
+        return LinuxWriteback.start(path, position, bytes);
+    }
+
+    @Override
     public ByteBuffer map(long size) throws IOException {
         return channel.map(FileChannel.MapMode.READ_ONLY, 0, size);
     }

@@ -40,6 +40,16 @@ public interface StoreFile extends Closeable {
     void force() throws IOException;
 
     /**
+     * Starts to write the dirty pages of a range to the disk, so that a later {@link #force} has
+     * less to do. Makes nothing durable, and leaves every failure for that call to report. Blocks
+     * only while the disk's queue is full.
+     *
+     * @param bytes more than 0; the range is extended to whole pages
+     * @return false if nothing was started, as on systems other than Linux
+     */
+    boolean startWriteback(long position, long bytes);
+
+    /**
      * The first {@code size} bytes as read-only memory, which stays readable after the file is
      * closed or unlinked. The file must never be cut below that size.
      */

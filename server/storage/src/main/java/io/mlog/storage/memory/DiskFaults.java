@@ -21,6 +21,7 @@ public final class DiskFaults {
     private volatile int bytesBeforeFailure;
     private volatile Runnable duringForce = () -> {};
     private volatile Runnable duringWrite = () -> {};
+    private volatile Writeback writeback = (_, _, _) -> true;
     private final AtomicLong changesLeft = new AtomicLong(Long.MAX_VALUE);
 
     /** Total size of the disk in bytes. */
@@ -87,6 +88,21 @@ public final class DiskFaults {
     /** Runs inside every write to a file, before it takes effect. */
     public void duringWrite(Runnable action) {
         duringWrite = action;
+    }
+
+    /** Stands in for the operating system when a writeback is started. */
+    public interface Writeback {
+        /** Returns false to act as a system without that function. */
+        boolean start(Path file, long position, long bytes);
+    }
+
+    /** Runs for every start of a writeback, which has no other effect. */
+    public void onWriteback(Writeback action) {
+        writeback = action;
+    }
+
+    boolean startWriteback(Path path, long position, long bytes) {
+        return writeback.start(path, position, bytes);
     }
 
     void beforeWrite() {

@@ -461,6 +461,13 @@ public final class MemoryFileStore implements FileStore {
         }
 
         @Override
+        public boolean startWriteback(long position, long bytes) {
+            synchronized (MemoryFileStore.this) {
+                return !crashed && !closed && faults.startWriteback(path, position, bytes);
+            }
+        }
+
+        @Override
         public ByteBuffer map(long size) throws IOException {
             synchronized (MemoryFileStore.this) {
                 usable();

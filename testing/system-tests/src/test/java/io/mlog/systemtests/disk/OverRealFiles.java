@@ -114,6 +114,11 @@ abstract class OverRealFiles implements FileStore {
         }
 
         @Override
+        public boolean startWriteback(long position, long bytes) {
+            return real.startWriteback(position, bytes);
+        }
+
+        @Override
         public ByteBuffer map(long size) throws IOException {
             return real.map(size);
         }
