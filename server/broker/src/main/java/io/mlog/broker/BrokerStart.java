@@ -551,6 +551,7 @@ final class BrokerStart {
                         hosted.tick(
                                 broker.self().brokerId(),
                                 registration.quorum().silentMs(),
+                                broker.directory().hadUnsoundLog(),
                                 context.proposals()));
         timer.every(
                 TICK_MS,

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.ReplicaFetchPartition;
@@ -22,7 +23,7 @@ interface FetchSource {
      * A way to renew the fetch that was just acknowledged without visiting the partition; null
      * unless the follower is in sync and has all records.
      */
-    @Nullable IdleFetch idleFetch(ReplicaIdentity who);
+    @Nullable IdleFetch idleFetch(ReplicaIdentity who, FetchHeartbeat heartbeat);
 
     /**
      * Reads for a follower, up to the log end; does not change the follower's known position.

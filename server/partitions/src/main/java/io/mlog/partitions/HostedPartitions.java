@@ -25,6 +25,7 @@ public final class HostedPartitions {
     /** Replicas that this broker should have but could not open. */
     private final Map<TopicPartition, UnopenedReplica> unopened = new ConcurrentHashMap<>();
 
+    private final LeaderTicks ticks = new LeaderTicks();
     private final AtomicLong changes = new AtomicLong();
     private final AtomicLong lostRecords = new AtomicLong();
 
@@ -62,6 +63,7 @@ public final class HostedPartitions {
             throw new IllegalStateException(partition.name() + " is hosted already");
         }
         byId.put(idOf(partition), partition);
+        ticks.add(partition);
         changes.incrementAndGet();
         return unopened.remove(partition.name()) != null;
     }
@@ -87,10 +89,17 @@ public final class HostedPartitions {
         return unopened.values();
     }
 
-    /** Runs the periodic work of all partitions: see {@link Partition#tick}. Any thread. */
-    public void tick(int self, long controllerSilentMs, IsrProposals proposals) {
-        partitions.values().forEach(each -> each.tick(controllerSilentMs));
+    /**
+     * Runs the periodic work of the partitions that have some: see {@link Partition#tick}. One thread
+     * calls it every 500 ms.
+     *
+     * @param unsound whether a log may be offline or damaged
+     * @return the number of partitions that were visited
+     */
+    public int tick(int self, long controllerSilentMs, boolean unsound, IsrProposals proposals) {
+        int visits = ticks.tick(partitions, controllerSilentMs, unsound);
         unopened.values().forEach(each -> each.resign(self, proposals));
+        return visits;
     }
 
     /** The status of a replica that this broker has or should have. */

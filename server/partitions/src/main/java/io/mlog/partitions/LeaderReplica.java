@@ -1,6 +1,7 @@
 package io.mlog.partitions;
 
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.FollowerStatus;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.IsrMember;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -489,11 +491,17 @@ final class LeaderReplica implements Role {
     }
 
     /** See {@link FetchSource#idleFetch}. */
-    @Nullable IdleFetch idleFetch(ReplicaIdentity who) {
+    @Nullable IdleFetch idleFetch(ReplicaIdentity who, FetchHeartbeat heartbeat) {
         return leadership.idleFetch(
                 new IsrMember(who.brokerId(), who.bootEpoch()),
                 replica.log().logEndOffset(),
-                replica.nowMs());
+                heartbeat,
+                replica.tickRequest());
+    }
+
+    /** See {@link LeaderState#rests}. */
+    boolean rests(Predicate<FetchHeartbeat> alive) {
+        return leadership.rests(alive);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.core.replication.SlowDisks;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +163,7 @@ public final class Partition implements FetchTarget {
                 takeOffline(leader, view);
             }
         });
+        tickRequest().run();
     }
 
     /** A leader whose log went offline waits for a new leader. */
@@ -253,6 +256,30 @@ public final class Partition implements FetchTarget {
         }
     }
 
+    /** The same, and returns whether the partition needs no further tick until it requests one. */
+    boolean tick(long controllerSilentMs, Predicate<FetchHeartbeat> alive) {
+        tick(controllerSilentMs);
+        if (!(replica.role() instanceof LeaderReplica leader) || !leader.hasFollowers()) {
+            return true;
+        }
+        replica.lock();
+        try {
+            return replica.stopped() == null
+                    ? leader.rests(alive)
+                    : replica.log().offlineReason().isEmpty();
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    LeaderTicks.Request tickRequest() {
+        return replica.tickRequest();
+    }
+
+    PartitionContext context() {
+        return replica.context();
+    }
+
     private void tick(LeaderReplica leader, long controllerSilentMs) {
         if (replica.stopped() == null) {
             leader.tick(controllerSilentMs);
@@ -293,6 +320,7 @@ public final class Partition implements FetchTarget {
      */
     public void slowDisks(SlowDisks disks, IsrProposals proposals) {
         replica.slowDisks(disks);
+        tickRequest().run();
         if (replica.role() instanceof LeaderReplica leader) {
             leader.resignation(disks).ifPresent(wish -> proposals.propose(name(), topicId(), wish));
         }

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
@@ -67,13 +68,23 @@ final class PendingReplicaFetch implements AdvanceListener {
     }
 
     /** Makes the next renewals cheap if the fetch, which was just acknowledged, only waits. */
-    void tryToIdle(ReplicaIdentity follower) {
-        idle = partition == null || known != null || ready ? null : partition.idleFetch(follower);
+    void tryToIdle(ReplicaIdentity follower, FetchHeartbeat heartbeat) {
+        if (partition != null && known == null && !ready) {
+            idle = partition.idleFetch(follower, heartbeat);
+        }
     }
 
-    /** Renews an idle fetch; false if the fetch must be acknowledged instead. */
-    boolean renewIdle(long nowMs) {
-        return idle != null && idle.renew(nowMs);
+    /** Whether the session's heartbeat renews the fetch; otherwise it must be acknowledged. */
+    boolean isIdle() {
+        return idle != null && !idle.hasEnded();
+    }
+
+    /** Must be called before the fetch leaves a session that continues. */
+    void endIdle() {
+        if (idle != null) {
+            idle.end();
+            idle = null;
+        }
     }
 
     /** Whether the answer is known without reading. */
@@ -156,7 +167,7 @@ final class PendingReplicaFetch implements AdvanceListener {
     boolean becomesReady() {
         boolean first = !ready;
         ready = true;
-        idle = null;
+        endIdle();
         return first;
     }
 

@@ -1,6 +1,7 @@
 package io.mlog.partitions;
 
 import io.mlog.core.replication.EpochEnd;
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.HighWatermark;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.LogComparison;
@@ -361,10 +362,12 @@ final class ReplicaReader implements FetchSource {
     }
 
     @Override
-    public @Nullable IdleFetch idleFetch(ReplicaIdentity who) {
+    public @Nullable IdleFetch idleFetch(ReplicaIdentity who, FetchHeartbeat heartbeat) {
         replica.lock();
         try {
-            return replica.role() instanceof LeaderReplica leader ? leader.idleFetch(who) : null;
+            return replica.role() instanceof LeaderReplica leader
+                    ? leader.idleFetch(who, heartbeat)
+                    : null;
         } finally {
             replica.unlock();
         }

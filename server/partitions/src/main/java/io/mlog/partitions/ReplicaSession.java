@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.flush.WakeUps;
@@ -50,6 +51,7 @@ final class ReplicaSession {
     private final ReplicaIdentity follower;
     private final int id;
     private final Context context;
+    private final FetchHeartbeat heartbeat;
     private final DeferredActions turns = new DeferredActions();
     private final Map<TopicIdPartition, PendingReplicaFetch> standing = new LinkedHashMap<>();
 
@@ -69,7 +71,6 @@ final class ReplicaSession {
 
     private final ArrayDeque<Parked> parked = new ArrayDeque<>();
     private int nextEpoch = ReplicaFetchCommand.FIRST_EPOCH;
-    private long repeatedMs;
     private boolean newsDue;
     private boolean newsTimed;
     private boolean waitTimed;
@@ -103,7 +104,7 @@ final class ReplicaSession {
         this.follower = follower;
         this.id = id;
         this.context = context;
-        this.repeatedMs = context.clock().millis();
+        this.heartbeat = new FetchHeartbeat(context.clock().millis());
     }
 
     /** Whether a request belongs to this session. Any thread. */
@@ -168,14 +169,18 @@ final class ReplicaSession {
     private void repeatWhenDue(Parked request) {
         long nowMs = request.sinceMs();
         long dueMs = request.command().maxWaitMs() * 4L / 5;
+        long repeatedMs = heartbeat.renewedMs();
         if (nowMs - repeatedMs < dueMs && nowMs >= repeatedMs) {
             return;
         }
-        repeatedMs = nowMs;
+        heartbeat.renew(nowMs);
+        if (heartbeat.idleFetches() == standing.size()) {
+            return;
+        }
         for (PendingReplicaFetch ask : List.copyOf(standing.values())) {
-            if (!ask.renewIdle(nowMs) && (!ask.isKnown() || ask.isEarly())) {
+            if (!ask.isIdle() && (!ask.isKnown() || ask.isEarly())) {
                 acknowledge(ask);
-                ask.tryToIdle(follower);
+                ask.tryToIdle(follower, heartbeat);
             }
         }
     }
@@ -224,6 +229,7 @@ final class ReplicaSession {
     }
 
     private void drop(PendingReplicaFetch ask) {
+        ask.endIdle();
         ask.unwatch();
         news.remove(ask);
         early.remove(ask);

@@ -56,6 +56,7 @@ final class ReplicaState {
     private final RemoteRepair remoteRepair = new RemoteRepair(this);
     private final FetchWaiters consumers = new FetchWaiters(actions);
     private final PartitionWatchers watchers = new PartitionWatchers();
+    private final LeaderTicks.Request tickRequest = new LeaderTicks.Request();
     private final HighWatermark highWatermark;
     private volatile Role role = LeaderlessReplica.FOR_METADATA;
     private volatile @Nullable Stopped stopped;
@@ -212,6 +213,11 @@ final class ReplicaState {
 
     // ---- role and service
 
+    /** Any thread. */
+    LeaderTicks.Request tickRequest() {
+        return tickRequest;
+    }
+
     /** The present role. Any thread. */
     Role role() {
         return role;
@@ -221,6 +227,7 @@ final class ReplicaState {
     void become(Role next) {
         Role before = role;
         role = next;
+        tickRequest.run();
         wakeFetches(before);
         LOG.debug("{}: {}", name, next);
     }
@@ -297,6 +304,7 @@ final class ReplicaState {
     void stop(ErrorCode error, String message) {
         if (stopped == null) {
             stopped = new Stopped(error, message);
+            tickRequest.run();
             if (role instanceof LeaderReplica leader) {
                 leader.refuseWaiting(error, message);
             }

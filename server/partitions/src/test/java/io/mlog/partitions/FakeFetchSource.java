@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,7 @@ final class FakeFetchSource implements FetchSource {
     int reads;
     @Nullable OffsetAndEpoch divergence;
     @Nullable Runnable whileWatching;
-    @Nullable IdleFetch idle;
+    Function<FetchHeartbeat, @Nullable IdleFetch> idle = _ -> null;
     private final int index;
     private final Map<AdvanceListener, Watch> watchers = new LinkedHashMap<>();
 
@@ -63,8 +65,8 @@ final class FakeFetchSource implements FetchSource {
     }
 
     @Override
-    public @Nullable IdleFetch idleFetch(ReplicaIdentity who) {
-        return idle;
+    public @Nullable IdleFetch idleFetch(ReplicaIdentity who, FetchHeartbeat heartbeat) {
+        return idle.apply(heartbeat);
     }
 
     int watchers() {

@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.HighWatermark;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
@@ -37,7 +38,7 @@ class IdleFetchesTest extends ReplicaSessionScene {
     private void becomeIdle() {
         open(ask(0, 0));
         leader.fetched(OTHER, 0, 0, timer.millis());
-        first.idle = leader.idleFetch(OTHER, 0, timer.millis());
+        first.idle = heartbeat -> leader.idleFetch(OTHER, 0, heartbeat, () -> {});
         renew(2);
         first.acknowledged.clear();
     }
@@ -86,7 +87,7 @@ class IdleFetchesTest extends ReplicaSessionScene {
         renew(1);
 
         assertThat(first.acknowledged).hasSize(1);
-        assertThat(leader.idleFetch(OTHER, 0, timer.millis())).isNull();
+        assertThat(leader.idleFetch(OTHER, 0, new FetchHeartbeat(0), () -> {})).isNull();
     }
 
     @Test
@@ -98,6 +99,6 @@ class IdleFetchesTest extends ReplicaSessionScene {
         request();
 
         assertThat(first.acknowledged).hasSize(1);
-        assertThat(leader.idleFetch(OTHER, 1, timer.millis())).isNull();
+        assertThat(leader.idleFetch(OTHER, 1, new FetchHeartbeat(0), () -> {})).isNull();
     }
 }

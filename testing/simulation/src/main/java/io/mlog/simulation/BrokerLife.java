@@ -327,7 +327,13 @@ final class BrokerLife {
                     flusher.beginCheckpoints();
                 });
         lifetime.every(
-                TICK_MS, () -> hosted.tick(self.brokerId(), seat.silentMs(), context.proposals()));
+                TICK_MS,
+                () ->
+                        hosted.tick(
+                                self.brokerId(),
+                                seat.silentMs(),
+                                directory.hadUnsoundLog(),
+                                context.proposals()));
         lifetime.every(
                 TICK_MS,
                 () -> {

@@ -175,7 +175,7 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
                     assertThat(missing.name()).isEqualTo(ORDERS);
                     assertThat(missing.reason()).contains("no space left");
                 });
-        hosted.tick(1, 0, (name, topicId, wish) -> proposed.add(wish));
+        hosted.tick(1, 0, false, (name, topicId, wish) -> proposed.add(wish));
         assertThat(proposed).containsExactly(new IsrProposal(0, 0, List.of(new IsrMember(2, 20))));
 
         disk.faults().capacityBytes(Long.MAX_VALUE);

@@ -1,5 +1,6 @@
 package io.mlog.core.replication;
 
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,11 +139,17 @@ final class FollowerProgress {
         seenLogEnd = logEndOffset;
     }
 
-    IdleFetch beginIdle(long wallMs) {
+    IdleFetch beginIdle(FetchHeartbeat heartbeat, Runnable ended) {
         endIdle();
-        countedRenewalMs = wallMs;
-        idle = new IdleFetch(wallMs);
+        countedRenewalMs = heartbeat.renewedMs();
+        idle = new IdleFetch(heartbeat, ended);
         return idle;
+    }
+
+    /** Whether time changes nothing: the broker is fenced, or an alive session renews its fetch. */
+    boolean rests(Predicate<FetchHeartbeat> alive) {
+        return bootEpoch == NO_BOOT
+                || (idle != null && !idle.hasEnded() && alive.test(idle.heartbeat()));
     }
 
     /** Makes the session report its next renewal in full. */
@@ -160,6 +167,7 @@ final class FollowerProgress {
             lastHeardMs = nowMs - Math.clamp(wallMs - renewedMs, 0, elapsedMs);
             lastRequestMs = lastHeardMs;
             lastCurrentMs = lastHeardMs;
+            lastMovedMs = Math.max(lastMovedMs, lastHeardMs);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -136,14 +137,17 @@ public final class LeaderState {
     /**
      * A cheaper way to repeat the follower's last {@link #fetched}; null unless the follower is in
      * sync and has all records.
+     *
+     * @param ended runs, on any thread, when the fetch ends; see {@link #rests}
      */
-    public @Nullable IdleFetch idleFetch(IsrMember who, long logEndOffset, long nowMs) {
+    public @Nullable IdleFetch idleFetch(
+            IsrMember who, long logEndOffset, FetchHeartbeat heartbeat, Runnable ended) {
         FollowerProgress follower = find(who.brokerId());
         return follower != null
                         && follower.isLive(who.bootEpoch())
                         && follower.committed()
                         && follower.hasReached(logEndOffset)
-                ? follower.beginIdle(nowMs)
+                ? follower.beginIdle(heartbeat, ended)
                 : null;
     }
 
@@ -243,6 +247,22 @@ public final class LeaderState {
             each.looked(safeOffset, now);
         }
         review(now);
+    }
+
+    /**
+     * After a {@link #tick}: whether further ticks change nothing until an idle fetch ends, a session
+     * is no longer alive, the controller is silent, or the metadata or the avoided brokers change.
+     */
+    public boolean rests(Predicate<FetchHeartbeat> alive) {
+        if (proposalOpen || !avoided.isEmpty()) {
+            return false;
+        }
+        for (FollowerProgress each : followers) {
+            if (!each.rests(alive)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The proposal to send, once. */
