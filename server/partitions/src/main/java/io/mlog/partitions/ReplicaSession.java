@@ -19,7 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A fetch of a partition, called an ask, waits until records, a divergence or an error answer
  * it. Requests are answered oldest first, with the results of all asks that are ready. A higher
- * high watermark alone is sent with the next answer, or after {@value #NEWS_MS} ms: no
- * acknowledgement waits for it.
+ * high watermark alone is sent with the next answer, or after a period of {@value #NEWS_MS} ms
+ * without any answer. That takes two periods at most, and no acknowledgement waits for it.
  *
  * <p>A higher log start offset also ends an ask, because the follower confirms that offset with its
  * next ask (R13). It takes two entries: followers ignore the offsets in an entry with an error, and
@@ -60,6 +62,12 @@ final class ReplicaSession {
      */
     private final Map<TopicIdPartition, Long> told = new HashMap<>();
 
+    /** Asks whose partitions have changed since the last step. Any thread adds to it. */
+    private final Queue<PendingReplicaFetch> woken = new ConcurrentLinkedQueue<>();
+
+    private final Consumer<PendingReplicaFetch> wake = this::wake;
+    private final Runnable answerWoken = this::answerWoken;
+
     /** Asks to read for the next answer, in the order in which they became ready. */
     private final ArrayDeque<PendingReplicaFetch> ready = new ArrayDeque<>();
 
@@ -73,6 +81,10 @@ final class ReplicaSession {
     private int nextEpoch = ReplicaFetchCommand.FIRST_EPOCH;
     private boolean newsDue;
     private boolean newsTimed;
+
+    /** Whether an answer has carried the high watermarks since their timer was started. */
+    private boolean newsSent;
+
     private boolean waitTimed;
     private boolean ended;
 
@@ -137,6 +149,7 @@ final class ReplicaSession {
     private void turn(Runnable step) {
         turns.add(() -> {
             try {
+                takeWoken();
                 step.run();
             } catch (RuntimeException | Error bug) {
                 context.fatal().accept(bug);
@@ -187,7 +200,7 @@ final class ReplicaSession {
 
     private void take(ReplicaFetchPartition wanted) {
         long known = told.getOrDefault(wanted.partition(), -1L);
-        PendingReplicaFetch ask = new PendingReplicaFetch(wanted, known, this::woken);
+        PendingReplicaFetch ask = new PendingReplicaFetch(wanted, known, wake);
         PendingReplicaFetch former = standing.put(ask.id(), ask);
         if (former != null) {
             drop(former);
@@ -208,13 +221,25 @@ final class ReplicaSession {
         }
     }
 
-    private void woken(PendingReplicaFetch ask) {
-        turn(() -> {
+    private void wake(PendingReplicaFetch ask) {
+        woken.add(ask);
+        WakeUps.fetch(answerWoken);
+    }
+
+    /** The first call after a request serves all its partitions, and the others find nothing. */
+    private void answerWoken() {
+        if (!woken.isEmpty()) {
+            turn(this::answer);
+        }
+    }
+
+    /** Precedes every step, so that an ask is not renewed as idle after its log has grown. */
+    private void takeWoken() {
+        for (PendingReplicaFetch ask = woken.poll(); ask != null; ask = woken.poll()) {
             if (stands(ask)) {
                 becomesReady(ask);
             }
-        });
-        WakeUps.fetch(() -> turn(this::answer));
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // an earlier ask is another object
@@ -333,15 +358,16 @@ final class ReplicaSession {
     /** Adds the high watermarks that were not sent yet; their asks keep waiting. */
     private void tellNews(List<Found> found) {
         newsDue = false;
+        newsSent = true;
         for (PendingReplicaFetch ask : news) {
             Found result = ask.read(context.maxRecords(), 0, false);
             result.records().release();
-            ask.unwatch();
             if (!result.endsAsk()) {
                 told.put(ask.id(), ask.told(result));
                 found.add(result);
             }
             if (result.endsAsk() || !ask.watch(false)) {
+                ask.unwatch();
                 becomesReady(ask);
             }
         }
@@ -351,11 +377,13 @@ final class ReplicaSession {
     private void timeNews() {
         if (!newsTimed && !news.isEmpty()) {
             newsTimed = true;
+            newsSent = false;
             after(
                     NEWS_MS,
                     () -> {
                         newsTimed = false;
-                        newsDue = !news.isEmpty();
+                        // Under a steady load, the next records carry the remaining ones too.
+                        newsDue = !newsSent && !news.isEmpty();
                         answer();
                     });
         }

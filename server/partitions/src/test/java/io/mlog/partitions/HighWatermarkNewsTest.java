@@ -40,6 +40,26 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
     }
 
     @Test
+    void underASteadyLoadNoResponseCarriesOnlyAHighWatermark() {
+        open(ask(0, 0));
+        onlyAnswer();
+        request();
+        for (int end = 1; end <= 100; end++) {
+            first.append(1);
+            Found found = only(onlyAnswer());
+            assertThat(found.endsAsk()).isTrue();
+            assertThat(found.highWatermark()).isEqualTo(end - 1);
+            request(ask(0, end));
+            first.commitTo(end);
+            timer.pass(ReplicaSession.NEWS_MS / 3);
+        }
+
+        timer.pass(2 * ReplicaSession.NEWS_MS);
+
+        assertThat(only(onlyAnswer()).highWatermark()).as("after the load").isEqualTo(100);
+    }
+
+    @Test
     void newsThatFoundNoRequestAreToldByTheNextOne() {
         open(ask(0, 0));
         onlyAnswer();

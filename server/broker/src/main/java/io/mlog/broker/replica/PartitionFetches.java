@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +29,20 @@ final class PartitionFetches {
     private final Pauses pauses;
     private final Map<TopicIdPartition, PartitionFetchState> followed = new LinkedHashMap<>();
     private final ArrayDeque<PartitionFetchState> wanting = new ArrayDeque<>();
+
+    /** The partitions that {@link #next} is pausing, by their number of failures in a row. */
+    private final Map<Integer, List<Paused>> failed = new TreeMap<>();
+
     private int standing;
 
     /** Schedules the ends of pauses. */
     interface Pauses {
-        /** Calls {@link PartitionFetches#pauseOver} with the same numbers after that time. */
-        void begin(PartitionFetchState partition, int pause, long delayMs);
+        /** Runs {@code resume} on the fetcher's thread after that time. */
+        void begin(long delayMs, Runnable resume);
     }
+
+    /** A partition and the number of its pause. */
+    private record Paused(PartitionFetchState partition, int pause) {}
 
     PartitionFetches(
             int leaderId,
@@ -85,11 +93,12 @@ final class PartitionFetches {
             if (position == null || position.leaderId() != leaderId) {
                 followed.remove(next.id());
             } else if (next.repeats(position)) {
-                pause(next, limits.partitionPauses().delayMs(next.failed(), random));
+                failed.computeIfAbsent(next.failed(), _ -> new ArrayList<>())
+                        .add(new Paused(next, next.pause()));
             } else {
                 long throttledMs = throttle.delayMs(next.id());
                 if (throttledMs > 0) {
-                    pause(next, throttledMs);
+                    pause(List.of(new Paused(next, next.pause())), throttledMs);
                 } else {
                     next.ask(position);
                     standing++;
@@ -99,6 +108,9 @@ final class PartitionFetches {
             if (asks.size() == limits.maxAsks()) {
                 break;
             }
+        }
+        if (!failed.isEmpty()) {
+            pauseFailed();
         }
         return asks;
     }
@@ -113,15 +125,26 @@ final class PartitionFetches {
                 throttle.mostBytes(id, limits.maxPartitionBytes()));
     }
 
-    private void pause(PartitionFetchState partition, long delayMs) {
-        pauses.begin(partition, partition.pause(), delayMs);
+    /**
+     * Partitions that have failed together share a timer and their next request. A leader that is
+     * still creating a large topic rejects thousands at once.
+     */
+    private void pauseFailed() {
+        failed.forEach(
+                (failures, partitions) ->
+                        pause(partitions, limits.partitionPauses().delayMs(failures, random)));
+        failed.clear();
+    }
+
+    private void pause(List<Paused> partitions, long delayMs) {
+        pauses.begin(delayMs, () -> partitions.forEach(this::pauseOver));
     }
 
     /** A pause has ended by its timer, unless it was ended earlier. */
-    void pauseOver(PartitionFetchState partition, int pause) {
-        if (partition.isInPause(pause)) {
-            partition.resume();
-            wanting.add(partition);
+    private void pauseOver(Paused paused) {
+        if (paused.partition.isInPause(paused.pause)) {
+            paused.partition.resume();
+            wanting.add(paused.partition);
         }
     }
 

@@ -40,6 +40,7 @@ final class ReplicaFetcher {
     private final PartitionFetches asks;
     private final Queue<FetchTarget> woken = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean turnScheduled = new AtomicBoolean();
+    private final Runnable scheduleTurn = this::scheduleTurn;
 
     private SessionState session = new SessionState.Idle();
 
@@ -69,17 +70,24 @@ final class ReplicaFetcher {
                         context.limits(),
                         context.throttle(),
                         context.random(),
-                        this::pausePartition);
+                        this::pausePartitions);
     }
 
     BrokerEndpoint leader() {
         return leader;
     }
 
-    /** The partition may have a position to fetch from this leader. Any thread. */
+    /**
+     * The partition may have a position to fetch from this leader. The partitions of one journal
+     * round share a request. Any thread.
+     */
     void fetchable(FetchTarget partition) {
         woken.add(partition);
-        if (turnScheduled.compareAndSet(false, true)) {
+        WakeUps.fetch(scheduleTurn);
+    }
+
+    private void scheduleTurn() {
+        if (!woken.isEmpty() && turnScheduled.compareAndSet(false, true)) {
             link.execute(guarded(this::turn));
         }
     }
@@ -263,10 +271,10 @@ final class ReplicaFetcher {
         }
     }
 
-    private void pausePartition(PartitionFetchState followed, int pause, long delayMs) {
+    private void pausePartitions(long delayMs, Runnable resume) {
         Runnable over =
                 () -> {
-                    asks.pauseOver(followed, pause);
+                    resume.run();
                     send();
                 };
         context.timer().after(delayMs, () -> link.execute(guarded(over)));

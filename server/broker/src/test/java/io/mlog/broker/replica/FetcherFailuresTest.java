@@ -8,6 +8,7 @@ import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +56,22 @@ final class FetcherFailuresTest extends FetcherScene {
         link.answer(first.error(ErrorCode.NOT_LEADER));
         timer.pass(20);
         assertThat(link.asked()).containsExactly(0);
+    }
+
+    @Test
+    void partitionsThatAreRejectedTogetherShareOneTimerAndOneRequest() {
+        List<FakeFollowed> many =
+                IntStream.range(0, 1000).mapToObj(index -> new FakeFollowed(index, 1)).toList();
+        open(many.toArray(FakeFollowed[]::new));
+
+        link.answer(
+                many.stream()
+                        .map(each -> each.error(ErrorCode.UNKNOWN_TOPIC_ID))
+                        .toArray(LeaderAnswer.Entry[]::new));
+
+        assertThat(timer.waiting()).as("timers").isOne();
+        timer.pass(LIMITS.partitionPauses().firstMs());
+        assertThat(link.onlySent().asks()).hasSize(many.size());
     }
 
     @Test

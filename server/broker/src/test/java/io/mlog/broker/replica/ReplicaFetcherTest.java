@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.FetchPosition;
 import io.mlog.services.LeaderAnswer;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
 import java.nio.ByteBuffer;
@@ -82,6 +83,22 @@ final class ReplicaFetcherTest extends FetcherScene {
                 .extracting(ReplicaFetchPartition::fetchOffset)
                 .containsExactly(101L);
         assertThat(timer.waiting()).as("timers").isZero();
+    }
+
+    @Test
+    void thePartitionsOfOneJournalRoundShareOneRequest() {
+        open(first, second);
+        link.answer(first.records(), second.records());
+
+        WakeUps.after(() -> {
+            for (FakeFollowed each : List.of(first, second)) {
+                each.flushed();
+                fetcher.fetchable(each);
+                link.run();
+            }
+        });
+
+        assertThat(link.onlySent().asks()).hasSize(2);
     }
 
     @Test
