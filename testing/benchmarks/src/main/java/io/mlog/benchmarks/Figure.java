@@ -11,6 +11,7 @@ public enum Figure {
     CPU_PER_RECORD("CPU per record, µs"),
     P50("Median latency, ms"),
     P99("p99 latency, ms"),
+    P999("p99.9 latency, ms"),
     LONGEST_WAIT("Longest wait, ms"),
     FAILOVER("Time to the next acknowledgement, s"),
     CONTROLLER_FAILOVER("The same if it was the controller, s"),
@@ -40,7 +41,12 @@ public enum Figure {
 
     /** Whether this ratio of one broker's figure to another's means that the first is worse. */
     public boolean isWorse(double ratio) {
-        return this == RATE ? ratio < 1 : ratio > 1;
+        return timesWorse(ratio) > 1;
+    }
+
+    /** The ratio, inverted if necessary so that a higher value is worse. */
+    public double timesWorse(double ratio) {
+        return this == RATE ? 1 / ratio : ratio;
     }
 
     /** The figures of a load that ran in two sizes. */

@@ -68,7 +68,7 @@ public final class InTurnProducer {
         latencyMicros[index] = (int) ((System.nanoTime() - due) / 1000);
     }
 
-    public static double percentileMs(int[] sortedMicros, int percent) {
+    public static double percentileMs(int[] sortedMicros, double percent) {
         return sortedMicros[(int) ((sortedMicros.length - 1L) * percent / 100)] / 1000.0;
     }
 }

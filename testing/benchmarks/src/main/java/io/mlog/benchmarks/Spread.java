@@ -16,6 +16,11 @@ public record Spread(double median, double lowest, double highest) {
                 (sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[0], sorted[count - 1]);
     }
 
+    /** Whether the whole range of a ratio is on one side of 1. */
+    public boolean excludesOne() {
+        return lowest > 1 || highest < 1;
+    }
+
     /** The median, or an empty text. */
     public String medianText() {
         return Double.isFinite(median) ? text(median) : "";

@@ -13,6 +13,10 @@ import java.util.Set;
  */
 public final class Trial {
     public static final double MEASURED_SECONDS = 5;
+
+    /** Contains at least three of mlog's journal checkpoints, with up to 500 partitions. */
+    public static final double FIXED_RATE_SECONDS = 20;
+
     public static final double FIRST_WARM_UP_SECONDS = 15;
 
     private final Cluster cluster;
@@ -52,7 +56,10 @@ public final class Trial {
         return Duration.ofMillis(Math.max(1, Math.round(atFullScale * scale * 1000)));
     }
 
-    /** The length of the warm-up that the caller must now run, before a measurement. */
+    /**
+     * The length of the warm-up that the caller must now run, before a measurement. After the first
+     * load of a kind, it is half of {@code measured}.
+     */
     public Duration nextWarmUp(Traffic traffic, Duration measured) {
         boolean cold = warmed.isEmpty();
         boolean first = warmed.add(traffic);

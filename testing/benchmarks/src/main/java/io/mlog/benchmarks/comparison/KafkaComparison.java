@@ -82,11 +82,11 @@ public final class KafkaComparison {
         all.add(kafka);
         all.add(new Candidate.Kafka("kafka fsync", kafkaJars, Kind.KAFKA_FSYNC));
         options.before().ifPresent(other -> all.add(new Candidate.Mlog("before", other, "group")));
+        all.add(new Candidate.Mlog(Options.WITHOUT_FSYNC, checkout, "os"));
         all.add(mlog);
         if (!options.brokers().isEmpty()) {
             options.before()
                     .ifPresent(other -> all.add(new Candidate.Mlog("before os", other, "os")));
-            all.add(new Candidate.Mlog("mlog os", checkout, "os"));
             all.add(
                     new Candidate.Mlog(
                             "mlog files", checkout, "group", List.of("--flush-method=files")));
@@ -107,10 +107,7 @@ public final class KafkaComparison {
         for (int round = 1; round <= options.rounds(); round++) {
             for (Setup setup : setups) {
                 for (Candidate candidate : order) {
-                    trial(
-                            round,
-                            setup.only(row -> row.kinds().contains(candidate.kind())),
-                            candidate);
+                    trial(round, setup.only(row -> options.runs(candidate, row)), candidate);
                 }
             }
             Collections.reverse(order);
@@ -201,7 +198,7 @@ public final class KafkaComparison {
                     "no page was written; to repeat the failed trials, use --results "
                             + options.results());
         } else if (options.write()) {
-            List<String> published = List.of("kafka", "kafka fsync", "mlog");
+            List<String> published = List.of("kafka", "kafka fsync", Options.WITHOUT_FSYNC, "mlog");
             new Pages(checkout)
                     .write(
                             new Report(results, options.rounds(), rows, published),

@@ -29,6 +29,8 @@ record Options(
         Path data,
         Path results,
         boolean write) {
+    static final String WITHOUT_FSYNC = "mlog os";
+
     private static final int LEAST_PUBLISHED_ROUNDS = 3;
 
     static final String USAGE =
@@ -38,8 +40,8 @@ record Options(
               SCALE              multiplies durations and sizes; 0.02 is a quick check (1)
               --write            rewrite the figures of the performance page and the README
               --rows NAME,…      only these rows; docs/internals/benchmarks.md lists them
-              --brokers NAME,…   only these of: kafka, kafka fsync, before, mlog; and of those that run only
-                                 if named: before os, mlog os, mlog files, mlog acls, kafka tls, mlog tls.
+              --brokers NAME,…   only these of: kafka, kafka fsync, before, mlog os, mlog; and of those that
+                                 run only if named: before os, mlog files, mlog acls, kafka tls, mlog tls.
                                  The last is compared with each of the others.
               --with CHECKOUT    also run another built checkout of mlog, as "before"
               --data DIRECTORY   where the brokers' data goes, to choose the file system
@@ -115,6 +117,12 @@ record Options(
 
     private boolean isChosen(Row row) {
         return rows.isEmpty() ? row.section() != Row.Section.ON_REQUEST : rows.contains(row.name());
+    }
+
+    boolean runs(Candidate candidate, Row row) {
+        boolean onlyForFsync = brokers.isEmpty() && candidate.name().equals(WITHOUT_FSYNC);
+        return row.kinds().contains(candidate.kind())
+                && (!onlyForFsync || row.section() == Row.Section.FSYNC);
     }
 
     /** The brokers that were asked for, in that order. */

@@ -1,7 +1,7 @@
 package io.mlog.benchmarks.comparison;
 
-import io.mlog.benchmarks.Figure;
 import io.mlog.benchmarks.Trial;
+import io.mlog.benchmarks.loads.KeyedLoad;
 import io.mlog.benchmarks.loads.MixedLoad;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ record Pages(Path checkout) {
 
     /** The rows of the first table under the heading. */
     private static final Pattern HEADLINES =
-            Pattern.compile("\n## Performance\n[^#]*?\\|---\\|\n((?:\\|.*\n)+)");
+            Pattern.compile("\n## Performance\n[^#]*?\\|---\\|\n((?:\\|.*\n)*)");
 
     private static final String LEGEND =
             """
@@ -38,7 +38,7 @@ record Pages(Path checkout) {
             %s
             The brokers share the CPUs with the clients. Absolute figures vary between runs, so compare the products with each other. In each round, the products start on empty directories and run one after the other. Kafka has a heap of 1 GiB.
 
-            In the comparisons with Kafka, a load is measured for %.0f s, and mixed traffic for %.0f s. The first load of each kind has a warm-up of %.0f s, or twice that on three brokers. Later loads warm up for half of their length. Such short loads include some just-in-time compilation. Mixed traffic on 1,000 partitions is measured for %.0f s, so that it includes one of mlog's [journal checkpoints](../internals/storage-format.md#the-journal).
+            In the comparisons with Kafka, a load is measured for %.0f s. A load at a fixed rate is measured for %.0f s, or for %.0f s on 1,000 partitions, so that it includes several of mlog's [journal checkpoints](../internals/storage-format.md#the-journal). The first load of each kind has a warm-up of %.0f s, or twice that on three brokers. Later loads warm up for half of their length, or a quarter at a fixed rate. Such short loads include some just-in-time compilation. Records with random keys are measured for %.0f s, after a warm-up of %.0f s.
 
             Unless a row says otherwise, it uses one broker, one partition and `acks=all`. With three brokers, topics have replication factor 3. CPU time is that of all broker processes, without the kernel's writeback threads. Latency lasts from the time at which a record was due until its acknowledgement.
 
@@ -61,40 +61,19 @@ record Pages(Path checkout) {
                         report.rounds(),
                         conditions,
                         Trial.MEASURED_SECONDS,
-                        MixedLoad.MEASURED_SECONDS,
+                        Trial.FIXED_RATE_SECONDS,
+                        MixedLoad.MANY_PARTITIONS_SECONDS,
                         Trial.FIRST_WARM_UP_SECONDS,
-                        MixedLoad.CHECKPOINT_SECONDS);
+                        KeyedLoad.MEASURED_SECONDS,
+                        KeyedLoad.WARM_UP_SECONDS);
         String page =
                 replaced(
                         PERFORMANCE,
                         RESULTS,
                         LEGEND.formatted(report.rounds()) + report.tables() + method);
-        String readme = replaced(README, HEADLINES, headlines(report));
+        String readme = replaced(README, HEADLINES, new Headlines(report).tableRows());
         Files.writeString(checkout.resolve(PERFORMANCE), page);
         Files.writeString(checkout.resolve(README), readme);
-    }
-
-    private static String headlines(Report report) {
-        return headline(report, "start", Figure.START_SECONDS, "Start time | %s s | %s s")
-                + headline(report, "start", Figure.MEMORY, "Idle memory | %s MiB | %s MiB")
-                + headline(
-                        report,
-                        "failover",
-                        Figure.FAILOVER,
-                        "Failover after `kill -9` of a partition leader | %s s | %s s")
-                + headline(
-                        report,
-                        "mixed-100",
-                        Figure.P50,
-                        "Median `acks=all` latency, 100 partitions, 5,000 records/s | %s ms, without fsync | %s ms, with fsync");
-    }
-
-    private static String headline(Report report, String row, Figure figure, String cells) {
-        return "| "
-                + cells.formatted(
-                        report.spread("kafka", row, figure).medianText(),
-                        report.spread("mlog", row, figure).medianText())
-                + " |\n";
     }
 
     private String replaced(String page, Pattern place, String figures) throws IOException {

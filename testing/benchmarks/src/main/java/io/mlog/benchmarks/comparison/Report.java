@@ -25,6 +25,13 @@ record Report(Results results, int rounds, List<Row> rows, List<String> brokers)
         return overRounds(round -> results.figure(round, broker, row, figure));
     }
 
+    /** The ratios of one broker's figure to another's. */
+    Spread ratio(String broker, String other, String row, Figure figure) {
+        return overRounds(round ->
+                results.figure(round, broker, row, figure)
+                        / results.figure(round, other, row, figure));
+    }
+
     private String table(Row.Section section) {
         List<Row> shown = rows.stream().filter(row -> row.section() == section).toList();
         List<String> columns =
@@ -61,10 +68,7 @@ record Report(Results results, int rounds, List<Row> rows, List<String> brokers)
                             : own.medianText());
         }
         for (String other : others(columns)) {
-            Spread ratio =
-                    overRounds(round ->
-                            results.figure(round, columns.getLast(), row, figure)
-                                    / results.figure(round, other, row, figure));
+            Spread ratio = ratio(columns.getLast(), other, row, figure);
             String text = ratio.rangeText();
             cells.add(
                     !text.isEmpty() && figure.isWorse(ratio.median()) ? "**" + text + "**" : text);
@@ -91,7 +95,9 @@ record Report(Results results, int rounds, List<Row> rows, List<String> brokers)
     }
 
     private static String title(String broker) {
-        return broker.replace("kafka", "Kafka").replace(" fsync", " with fsync");
+        return broker.replace("kafka", "Kafka")
+                .replace(" fsync", " with fsync")
+                .replace(" os", " with `flush=os`");
     }
 
     private static String line(List<String> cells) {

@@ -23,6 +23,9 @@ record Row(
     enum Section {
         MIXED("Mixed traffic"),
         LATENCY("Latency"),
+
+        /** Unless {@code --brokers} names it, mlog with {@code flush=os} runs only these rows. */
+        FSYNC("The latency that fsync adds"),
         THROUGHPUT("Maximum throughput"),
         OPERATIONS("Start, memory and failover"),
         ALONE("Results for mlog alone"),

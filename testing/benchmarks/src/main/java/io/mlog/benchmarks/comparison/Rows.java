@@ -1,6 +1,7 @@
 package io.mlog.benchmarks.comparison;
 
 import static io.mlog.benchmarks.comparison.Row.Section.ALONE;
+import static io.mlog.benchmarks.comparison.Row.Section.FSYNC;
 import static io.mlog.benchmarks.comparison.Row.Section.LATENCY;
 import static io.mlog.benchmarks.comparison.Row.Section.MIXED;
 import static io.mlog.benchmarks.comparison.Row.Section.ON_REQUEST;
@@ -16,6 +17,7 @@ import io.mlog.benchmarks.failover.Failover;
 import io.mlog.benchmarks.failover.LargeChanges;
 import io.mlog.benchmarks.loads.Consume;
 import io.mlog.benchmarks.loads.IdlePartitions;
+import io.mlog.benchmarks.loads.KeyedLoad;
 import io.mlog.benchmarks.loads.MixedLoad;
 import io.mlog.benchmarks.loads.Neighbour;
 import io.mlog.benchmarks.loads.Produce;
@@ -38,7 +40,7 @@ final class Rows {
 
     private static final Produce LARGE = new Produce(Records.LARGE.scaled(0.05));
     private static final Produce SINGLE = new Produce(Records.SINGLE.scaled(0.01));
-    private static final Produce STEADY = new Produce(Records.STEADY.scaled(0.26));
+    private static final Produce STEADY = new Produce(Records.STEADY);
     private static final Produce SMALL =
             new Produce(
                     new Records(
@@ -65,6 +67,16 @@ final class Rows {
     static List<Setup> setups(Path launcher) {
         return List.of(
                 oneBroker(launcher),
+                keyed(1_000),
+                keyed(4_000),
+                new Setup(
+                        1,
+                        new Row(
+                                "checkpoints",
+                                FSYNC,
+                                MLOG,
+                                "Mixed traffic: 1 partition, 2,000 records/s of 1,000 B for 30 s",
+                                new MixedLoad(launcher, 1, 2_000, 1_000, 30)::measure)),
                 threeBrokers(launcher),
                 new Setup(
                         1,
@@ -93,6 +105,14 @@ final class Rows {
                         "large-changes",
                         "Three brokers: 5,000 new partitions",
                         new LargeChanges(5_000)::measure),
+                new Setup(
+                        3,
+                        new Row(
+                                "creation",
+                                ON_REQUEST,
+                                MLOG,
+                                "Three brokers: creating 5,000 partitions",
+                                new LargeChanges(5_000)::creation)),
                 alone(3, "forming", "Forming a cluster of 3, and of 12", Starts::largerCluster),
                 new Setup(
                         1,
@@ -136,7 +156,7 @@ final class Rows {
                         "100 B records in 16 KB batches, `acks=1`",
                         SMALL::measure),
                 new Row("large", THROUGHPUT, ALL, "1 KB records in 64 KB batches", LARGE::measure),
-                new Row("steady", LATENCY, ALL, "2,000 records/s of 1 KB", STEADY::measure),
+                new Row("steady", LATENCY, ALL, "2,000 records/s of 1 KB", STEADY::atFixedRate),
                 new Row(
                         "memory",
                         OPERATIONS,
@@ -176,7 +196,11 @@ final class Rows {
                         "A share group with 16 workers",
                         new ShareWorkers(16)::measure),
                 mixed("mixed-100", "100 partitions", new MixedLoad(launcher, 100, 5_000, 1_000)),
-                mixed("mixed-1000", "1,000 partitions", new MixedLoad(launcher, 1_000, 5_000, 200)),
+                mixed(
+                        "mixed-1000",
+                        "1,000 partitions",
+                        new MixedLoad(
+                                launcher, 1_000, 5_000, 200, MixedLoad.MANY_PARTITIONS_SECONDS)),
                 new Row(
                         "partitions",
                         THROUGHPUT,
@@ -215,13 +239,27 @@ final class Rows {
                         ON_REQUEST,
                         ALL,
                         "Three brokers: 2,000 records/s of 1 KB",
-                        STEADY::measure),
+                        STEADY::atFixedRate),
                 new Row(
                         "failover",
                         OPERATIONS,
                         DEFAULTS,
                         "Three brokers: `kill -9` of a leader",
                         Failover::killed));
+    }
+
+    private static Setup keyed(int partitions) {
+        return new Setup(
+                1,
+                new Row(
+                        "keyed-" + partitions,
+                        THROUGHPUT,
+                        DEFAULTS,
+                        String.format(
+                                Locale.ROOT,
+                                "200 B records with random keys to %,d partitions",
+                                partitions),
+                        new KeyedLoad(partitions)::measure));
     }
 
     private static Setup remotePartitions() {

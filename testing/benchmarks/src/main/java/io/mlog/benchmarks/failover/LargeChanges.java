@@ -24,16 +24,29 @@ public record LargeChanges(int partitions) {
     private static final double SETTLING_SECONDS = 15;
     private static final double IDLE_SECONDS = 10;
 
+    /** Measures only the creation. */
+    public Map<Figure, Double> creation(Trial trial) throws Exception {
+        trial.cluster().createTopic(OTHER, OTHER_PARTITIONS);
+        try (Load load = new Load(trial.cluster(), OTHER, OTHER_PARTITIONS, PER_SECOND)) {
+            return creation(trial, load);
+        }
+    }
+
+    private Map<Figure, Double> creation(Trial trial, Load load) throws InterruptedException {
+        longestWaitMs(trial, load); // discards the producer's start
+        double seconds = create(trial.cluster(), trial.scaled(partitions));
+        trial.cluster().awaitInSync(LARGE);
+        return Map.of(
+                Figure.CREATION, seconds, Figure.WAIT_IN_CREATION, longestWaitMs(trial, load));
+    }
+
     public Map<Figure, Double> measure(Trial trial) throws Exception {
         Cluster cluster = trial.cluster();
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         cluster.createTopic(OTHER, OTHER_PARTITIONS);
         Leaders leaders = new Leaders(cluster, OTHER);
         try (Load load = new Load(cluster, OTHER, OTHER_PARTITIONS, PER_SECOND)) {
-            longestWaitMs(trial, load); // discards the producer's start
-            figures.put(Figure.CREATION, create(cluster, trial.scaled(partitions)));
-            cluster.awaitInSync(LARGE);
-            figures.put(Figure.WAIT_IN_CREATION, longestWaitMs(trial, load));
+            figures.putAll(creation(trial, load));
             for (Figure outage : List.of(Figure.WAIT_IN_STOP, Figure.WAIT_IN_KILL)) {
                 int victim = leaders.notController();
                 if (outage == Figure.WAIT_IN_STOP) {

@@ -22,10 +22,6 @@ final class Latencies {
         return figures;
     }
 
-    void addMicros(int latency) {
-        micros.add(latency);
-    }
-
     void addSince(long nanos) {
         micros.add((int) ((System.nanoTime() - nanos) / 1000));
     }

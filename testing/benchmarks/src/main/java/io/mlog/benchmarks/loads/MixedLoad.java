@@ -22,24 +22,24 @@ import java.util.regex.Pattern;
  *
  * @param launcher {@code bin/mlog} of this checkout, whichever broker is measured
  * @param perSecond records per second
+ * @param seconds the length of the measurement
  */
-public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes) {
-    public static final double MEASURED_SECONDS = 10;
-
-    /** From this many partitions on, the cost of mlog's journal checkpoint must not be missed. */
-    private static final int MANY_PARTITIONS = 1_000;
-
-    public static final double CHECKPOINT_SECONDS = 30;
+public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes, double seconds) {
+    /** Contains three of mlog's journal checkpoints with 1,000 partitions. */
+    public static final double MANY_PARTITIONS_SECONDS = 35;
 
     private static final String ACKNOWLEDGEMENTS = "\"acknowledgementLatency\"";
+
+    public MixedLoad(Path launcher, int partitions, int perSecond, int bytes) {
+        this(launcher, partitions, perSecond, bytes, Trial.FIXED_RATE_SECONDS);
+    }
 
     public Map<Figure, Double> measure(Trial trial) throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
         String topic = "mixed-" + partitions;
         cluster.createTopic(topic, trial.scaled(partitions));
-        Duration measured =
-                trial.seconds(partitions < MANY_PARTITIONS ? MEASURED_SECONDS : CHECKPOINT_SECONDS);
-        Duration warmUp = trial.nextWarmUp(Trial.Traffic.GROUPS, measured);
+        Duration measured = trial.seconds(seconds);
+        Duration warmUp = trial.nextWarmUp(Trial.Traffic.GROUPS, measured.dividedBy(2));
         Path errors = Files.createTempFile(cluster.directory(), "bench", ".log");
         Process bench =
                 new ProcessBuilder(command(cluster, topic, warmUp, measured))
@@ -70,7 +70,9 @@ public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes)
                 Figure.P50,
                 number(latency, "p50Ms"),
                 Figure.P99,
-                number(latency, "p99Ms"));
+                number(latency, "p99Ms"),
+                Figure.P999,
+                number(latency, "p999Ms"));
     }
 
     private List<String> command(Cluster cluster, String topic, Duration warmUp, Duration measured)

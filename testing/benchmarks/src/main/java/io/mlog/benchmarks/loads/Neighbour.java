@@ -42,6 +42,8 @@ public record Neighbour(Records load) {
                     InTurnProducer.percentileMs(sorted, 50),
                     Figure.P99,
                     InTurnProducer.percentileMs(sorted, 99),
+                    Figure.P999,
+                    InTurnProducer.percentileMs(sorted, 99.9),
                     Figure.LONGEST_WAIT,
                     InTurnProducer.percentileMs(sorted, 100));
         }

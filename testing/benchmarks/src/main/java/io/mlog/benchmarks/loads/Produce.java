@@ -4,7 +4,10 @@ import io.mlog.benchmarks.Figure;
 import io.mlog.benchmarks.InTurnProducer;
 import io.mlog.benchmarks.Records;
 import io.mlog.benchmarks.Trial;
+import io.mlog.benchmarks.brokers.Cluster;
+import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -13,29 +16,50 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * @param pass the records between two flushes of the producer
  */
 public record Produce(Records pass) {
-    /** Omits the latency at the maximum rate, where it measures the producer's own queue. */
+    /** Writes at the maximum rate, where the latency would only measure the producer's queue. */
     public Map<Figure, Double> measure(Trial trial) throws Exception {
         int partitions = trial.scaled(pass.partitions());
         int count = trial.scaled(pass.count());
         byte[] value = pass.value();
         trial.cluster().createTopic(pass.topic(), partitions);
         try (var producer = trial.cluster().producer(pass.settings())) {
-            Latencies latencies = new Latencies();
             Trial.Pass write =
                     () -> {
-                        InTurnProducer writer = new InTurnProducer(count, pass.perSecond());
-                        writer.write(producer, pass.topic(), partitions, value);
-                        if (pass.perSecond() > 0) {
-                            writer.latenciesMicros().forEach(latencies::addMicros);
-                        }
+                        new InTurnProducer(count, 0)
+                                .write(producer, pass.topic(), partitions, value);
                         return count;
                     };
-            if (pass.perSecond() > 0) {
-                return latencies.measure(trial, write);
-            }
             trial.warmUp(write);
             return trial.measure(write);
         }
+    }
+
+    /** Measures without a flush, so that a stall counts for every record that it delays. */
+    public Map<Figure, Double> atFixedRate(Trial trial) throws Exception {
+        Cluster cluster = trial.cluster();
+        cluster.createTopic(pass.topic(), pass.partitions());
+        try (var producer = cluster.producer(pass.settings())) {
+            Duration measured = trial.seconds(Trial.FIXED_RATE_SECONDS);
+            write(producer, trial.nextWarmUp(Trial.Traffic.RECORDS, measured.dividedBy(2)));
+            double cpuBefore = cluster.cpuSeconds();
+            int[] sorted = write(producer, measured).latenciesMicros().sorted().toArray();
+            return Map.of(
+                    Figure.CPU_PER_RECORD,
+                    (cluster.cpuSeconds() - cpuBefore) * 1e6 / sorted.length,
+                    Figure.P50,
+                    InTurnProducer.percentileMs(sorted, 50),
+                    Figure.P99,
+                    InTurnProducer.percentileMs(sorted, 99),
+                    Figure.P999,
+                    InTurnProducer.percentileMs(sorted, 99.9));
+        }
+    }
+
+    private InTurnProducer write(KafkaProducer<byte[], byte[]> producer, Duration time) {
+        int count = (int) (time.toMillis() * pass.perSecond() / 1000);
+        InTurnProducer writer = new InTurnProducer(count, pass.perSecond());
+        writer.write(producer, pass.topic(), pass.partitions(), pass.value());
+        return writer;
     }
 
     /** Each pass is a transaction, whose latency lasts from its begin to its commit. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.benchmarks.Figure;
+import io.mlog.benchmarks.brokers.Candidate;
 import io.mlog.benchmarks.comparison.Options.Refused;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,8 +106,50 @@ class ComparisonTest {
                 .doesNotContain("777");
         assertThat(Files.readString(readme))
                 .contains(
-                        "| Idle memory | 888 MiB | 222 MiB |", "## Guarantees", "## Documentation")
-                .containsOnlyOnce("| Idle memory |");
+                        "| Idle memory, MiB | 888 | 222 |", "## Guarantees", "## Documentation")
+                .containsOnlyOnce("| Idle memory, MiB |");
+    }
+
+    @Test
+    void theReadmeOmitsAFigureOnWhichTheRoundsDisagree() throws IOException {
+        add("kafka", "start", Figure.MEMORY, 300, 300, 300);
+        add("mlog", "start", Figure.MEMORY, 100, 150, 200);
+        // The medians suggest a win, although mlog loses two rounds.
+        add("kafka", "mixed-100", Figure.P50, 1, 2.8, 6);
+        add("mlog", "mixed-100", Figure.P50, 2, 4, 2.5);
+
+        assertThat(new Headlines(report).tableRows())
+                .contains("| Idle memory, MiB | 300 | 150 |")
+                .doesNotContain("latency");
+    }
+
+    @Test
+    void theReadmeShowsTheWorstFigureOnWhichTheRoundsAgree() throws IOException {
+        add("kafka", "lone", Figure.P99, 1, 1, 1);
+        add("mlog", "lone", Figure.P99, 0.9, 50, 60);
+        add("kafka", "steady", Figure.P999, 1, 1, 1);
+        add("mlog", "steady", Figure.P999, 2, 3, 4);
+        add("kafka", "large", Figure.RATE, 100, 100, 100);
+        add("mlog", "large", Figure.RATE, 900, 900, 900);
+        assertThat(new Headlines(report).tableRows())
+                .isEqualTo(
+                        "| mlog's worst result: 2,000 records/s of 1 KB. p99.9 latency, ms | 1.00 | 3.00 |\n");
+
+        add("mlog", "large", Figure.RATE, 20, 25, 30);
+        assertThat(new Headlines(report).tableRows())
+                .isEqualTo(
+                        "| mlog's worst result: 1 KB records in 64 KB batches. Records/s | 100 | 25.0 |\n");
+    }
+
+    @Test
+    void mlogWithoutFsyncRunsOneRowUnlessItIsNamed() throws Refused {
+        Candidate os = new Candidate.Mlog("mlog os", ROOT, "os");
+        Options byDefault = Options.parse(List.of());
+        Options named = Options.parse(List.of("--brokers", "mlog os,mlog"));
+
+        assertThat(ROWS.stream().filter(row -> byDefault.runs(os, row)).map(Row::name))
+                .containsExactly("checkpoints");
+        assertThat(ROWS).allMatch(row -> named.runs(os, row));
     }
 
     @Test
