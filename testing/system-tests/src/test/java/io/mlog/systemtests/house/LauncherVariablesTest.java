@@ -9,6 +9,7 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,8 @@ class LauncherVariablesTest {
         "2049m, '', G1",
         "3g, '', G1",
         "3g, -XX:+UseParallelGC, Parallel",
+        "'', -Xmx3g, G1",
+        "3g, -Xmx1g, Serial",
         "256m, -XX:-UseSerialGC -XX:+UseG1GC, G1"
     })
     void theServerUsesG1ForAHeapAbove2GibibytesUnlessACollectorIsNamed(
@@ -73,6 +76,68 @@ class LauncherVariablesTest {
                 Commands.run(LIMIT, server.env("MLOG_JVM_OPTS", options + " -Xlog:gc:stderr")).ok();
 
         assertThat(ran.err()).contains("Using " + collector);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    server | JAVA_TOOL_OPTIONS | -XX:+UseG1GC                    | UseG1GC = true
+                    server | JDK_JAVA_OPTIONS  | "-XX:+UseZGC"                   | UseZGC = true
+                    server | JAVA_TOOL_OPTIONS | -Xmx32m                         | MaxHeapSize = 33554432
+                    server | MLOG_JVM_OPTS     | -Xmn200m                        | MaxNewSize = 209715200
+                    server | JAVA_TOOL_OPTIONS | -XX:MaxRAM=8g -XX:MaxRAMPercentage=75 | MaxHeapSize = 6442450944
+                    server | MLOG_JVM_OPTS     | -XX:MaxDirectMemorySize=1g      | MaxDirectMemorySize = 1073741824
+                    server | JDK_JAVA_OPTIONS  | -XX:-ExitOnOutOfMemoryError     | ExitOnOutOfMemoryError = false
+                    server | JAVA_TOOL_OPTIONS | -Dio.netty.jfr.enabled=true     | io.netty.jfr.enabled = true
+                    server | JAVA_TOOL_OPTIONS | -Dnote='no -XX:+UseG1GC here'   | UseSerialGC = true
+                    server | MLOG_JVM_OPTS     | "-Da=b c" "-Dnote=d e"          | note = d e
+                    server | MLOG_JVM_OPTS     | -Da=o'hara -Dnote=o'brien       | note = o'brien
+                    topic  | MLOG_JVM_OPTS     | -Xms256m                        | InitialHeapSize = 268435456
+                    topic  | JAVA_TOOL_OPTIONS | -Xmx512m                        | MaxHeapSize = 536870912
+                    topic  | MLOG_JVM_OPTS     | -XX:TieredStopAtLevel=4         | TieredStopAtLevel = 4
+                    topic  | JAVA_TOOL_OPTIONS | -Xshare:off                     | UseSerialGC = true
+                    """)
+    void aUsersOptionWinsOverTheLaunchersWithoutAWarning(
+            String command, String variable, String options, String expected) throws Exception {
+        assertThat(jvmSettings(Launch.bin("mlog", command).env(variable, options)))
+                .contains(" " + expected + " ")
+                .doesNotContain("[warning]", "[error]", "VM warning");
+    }
+
+    @Test
+    void optionsInAnArgumentFileWinToo() throws Exception {
+        Path file = Files.writeString(folder.resolve("options"), "# -Xmx1g\n-XX:+UseParallelGC");
+        Launch topic = Launch.bin("mlog", "topic").env("JDK_JAVA_OPTIONS", "'@" + file + "'");
+
+        assertThat(jvmSettings(topic))
+                .contains(" UseParallelGC = true ", " MaxHeapSize = 134217728 ");
+    }
+
+    @Test
+    void mlogHeapWinsOverAVariableForAllJavaPrograms() throws Exception {
+        Launch server = Launch.bin("server").env("MLOG_HEAP", "96m");
+
+        assertThat(jvmSettings(server.env("JAVA_TOOL_OPTIONS", "-Xmx3g")))
+                .contains(" MaxHeapSize = 100663296 ", " UseSerialGC = true ");
+    }
+
+    /** The JVM's flags and system properties. The JVM exits before it runs the command. */
+    private String jvmSettings(Launch launch) throws Exception {
+        Path jdk = folder.resolve("jdk");
+        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Path real = Path.of(System.getProperty("java.home"));
+        // The same release file selects the same ahead-of-time cache.
+        Files.copy(real.resolve("release"), jdk.resolve("release"));
+        Files.writeString(
+                java,
+                "#!/bin/sh\nexec '%s/bin/java' -XX:+PrintFlagsFinal -XshowSettings:properties --dry-run \"$@\"\n"
+                        .formatted(real));
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Ran ran = Commands.run(LIMIT, launch.env("MLOG_JAVA_HOME", jdk.toString())).ok();
+        return (ran.out() + ran.err()).replaceAll("\\s+", " ");
     }
 
     /** Else a start in another time zone than the build's would be four times as slow. */

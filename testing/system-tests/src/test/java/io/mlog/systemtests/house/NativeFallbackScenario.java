@@ -92,7 +92,6 @@ final class NativeFallbackScenario {
     }
 
     private void start(Path temporaryDirectory) throws Exception {
-        // Unlike MLOG_JVM_OPTS, this variable supports quotes.
         Launch server =
                 broker.launch()
                         .env("JDK_JAVA_OPTIONS", "'-Djava.io.tmpdir=" + temporaryDirectory + "'");
