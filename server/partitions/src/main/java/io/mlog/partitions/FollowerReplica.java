@@ -360,7 +360,7 @@ final class FollowerReplica implements Role {
 
     private void appendCopied(ByteBuffer batches) {
         try {
-            replica.log().appendCopied(batches, replica.nowMs());
+            replica.log().appendCopied(batches, replica.nowMs(), replica.mayBuffer());
         } finally {
             replica.flushUnlessSafe();
         }

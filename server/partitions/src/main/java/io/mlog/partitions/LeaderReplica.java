@@ -285,7 +285,7 @@ final class LeaderReplica implements Role {
             long now) {
         AppendOutcome outcome =
                 whenCommitted == null
-                        ? append(batches, origin, principal, now)
+                        ? append(batches, origin, principal, now, false)
                         : appendForAll(batches, origin, principal, now);
         return whenCommitted != null
                         && outcome instanceof AppendOutcome.Appended appended
@@ -297,11 +297,12 @@ final class LeaderReplica implements Role {
     /** Appends records that need enough replicas to be committed, unless too few are in sync. */
     AppendOutcome appendForAll(ByteBuffer batches, Origin origin, String principal, long now) {
         return leadership.enoughReplicas()
-                ? append(batches, origin, principal, now)
+                ? append(batches, origin, principal, now, replica.mayBuffer())
                 : new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, tooFewReplicas());
     }
 
-    private AppendOutcome append(ByteBuffer batches, Origin origin, String principal, long now) {
+    private AppendOutcome append(
+            ByteBuffer batches, Origin origin, String principal, long now, boolean mayBuffer) {
         int at = batches.position();
         AppendOutcome readOnly = admission.checkLink(batches, at, now);
         if (readOnly != null) {
@@ -319,7 +320,7 @@ final class LeaderReplica implements Role {
             stamp = replica.context().deletionClock().stampMs(now);
             BatchStamp.logAppendTime(batches, at, stamp);
         }
-        long baseOffset = replica.log().append(batches, leadership.leaderEpoch(), now);
+        long baseOffset = replica.log().append(batches, leadership.leaderEpoch(), now, mayBuffer);
         long endOffset = replica.log().logEndOffset();
         if (idempotent) {
             admission.appended(batches, at, origin, now);

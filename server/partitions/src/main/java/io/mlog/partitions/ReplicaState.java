@@ -427,7 +427,13 @@ final class ReplicaState {
         settings = next;
     }
 
+    /** Also true while a topic that has changed to {@code flush=os} has records only in memory. */
     boolean flushesBeforeItCounts() {
+        return mayBuffer() || log.hasBufferedAppends();
+    }
+
+    /** Whether records that count only after a flush may stay in memory until then. */
+    boolean mayBuffer() {
         return settings.topic().flush() == Durability.GROUP;
     }
 

@@ -36,6 +36,9 @@ public enum MemoryKind {
     /** The indexes of objects in the remote store, and of their cached chunks. */
     REMOTE_INDEXES(1, "indexes of the remote store", "read fewer tiered partitions at once"),
 
+    /** Small appends that wait for one large write. Without memory, each is written at once. */
+    APPEND_BUFFER(0, "buffered appends", "send larger batches"),
+
     /** Short-lived work on records; see {@link WorkMemory}. */
     WORK(8, "decompressing and encoding records", "send smaller records"),
     /** Requests that have not arrived completely. Outside the heap. */

@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalCheckpointer;
 import io.mlog.storage.journal.JournalDirectory;
@@ -21,10 +22,37 @@ public final class JournaledDisk implements AutoCloseable {
     public static final LogConfig LARGE = new LogConfig(1 << 20, 1_000_000, 100, 100_000);
 
     public final Disk disk;
+
+    /** Counts the pages of the append buffer. */
+    public final CountedMemory memory = new CountedMemory();
+
     private final long maxBytes;
     private @Nullable Journal maintained;
     private @Nullable JournalCheckpointer checkpointer;
     private long nowMs;
+
+    /** A budget whose limit a test can change. */
+    public static final class CountedMemory implements AppendBuffer.Memory {
+        public long limitBytes = Long.MAX_VALUE;
+        public long usedBytes;
+
+        @Override
+        public boolean take(int bytes) {
+            boolean fits = usedBytes + bytes <= limitBytes;
+            usedBytes += fits ? bytes : 0;
+            return fits;
+        }
+
+        @Override
+        public void release(int bytes) {
+            usedBytes -= bytes;
+        }
+
+        @Override
+        public boolean isShort() {
+            return usedBytes > limitBytes;
+        }
+    }
 
     public JournaledDisk(Disk disk) {
         this(disk, Journal.MIN_BYTES);
@@ -60,7 +88,7 @@ public final class JournaledDisk implements AutoCloseable {
     public long step() {
         if (checkpointer == null || maintained != journal()) {
             maintained = journal();
-            checkpointer = new JournalCheckpointer(maintained, maxBytes, () -> {});
+            checkpointer = new JournalCheckpointer(maintained, maxBytes, memory, () -> {});
         }
         return checkpointer.step(nowMs);
     }

@@ -3,6 +3,7 @@ package io.mlog.simulation;
 import io.mlog.partitions.flush.FlushRound;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.Flusher;
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalCheckpointer;
 import io.mlog.storage.journal.JournalRound;
@@ -119,7 +120,10 @@ final class SimulatedFlusher implements Flusher {
     void beginCheckpoints() {
         checkpointer =
                 new JournalCheckpointer(
-                        journal, Math.max(journalBytes, Journal.MIN_BYTES), () -> stepAfter(0));
+                        journal,
+                        Math.max(journalBytes, Journal.MIN_BYTES),
+                        AppendBuffer.Memory.UNLIMITED,
+                        () -> stepAfter(0));
         stepAfter(0);
     }
 

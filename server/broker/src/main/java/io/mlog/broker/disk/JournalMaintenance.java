@@ -4,8 +4,11 @@ import io.mlog.features.FeatureContext;
 import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
 import io.mlog.services.Feature;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.Workers;
 import io.mlog.services.Workers.OnFailure;
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalCheckpointer;
 import io.mlog.storage.journal.JournaledLog;
@@ -33,11 +36,32 @@ public final class JournalMaintenance implements Feature {
     private final Thread thread;
     private volatile boolean closed;
 
+    private record BorrowedMemory(MemoryBudget budget) implements AppendBuffer.Memory {
+        @Override
+        public boolean take(int bytes) {
+            return budget.tryAdd(MemoryKind.APPEND_BUFFER, bytes);
+        }
+
+        @Override
+        public void release(int bytes) {
+            budget.add(MemoryKind.APPEND_BUFFER, -bytes);
+        }
+
+        @Override
+        public boolean isShort() {
+            return budget.exceedsLimit(MemoryKind.APPEND_BUFFER);
+        }
+    }
+
     public JournalMaintenance(FeatureContext broker) {
         this.journal = broker.directory().journal();
         this.checkpointer =
                 new JournalCheckpointer(
-                        journal, broker.config().storage().journalBytes(), work::release);
+                        journal,
+                        broker.config().storage().journalBytes(),
+                        new BorrowedMemory(broker.memory()),
+                        work::release);
+        broker.memory().onShortage(MemoryKind.APPEND_BUFFER, work::release);
         this.workers = broker.workers();
         this.thread =
                 workers.start(

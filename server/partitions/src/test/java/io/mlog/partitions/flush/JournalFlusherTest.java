@@ -7,6 +7,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.storage.DataDirectory;
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.journal.JournalCheckpointer;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.log.PartitionLog;
@@ -117,7 +118,9 @@ class JournalFlusherTest {
         directory =
                 DataDirectory.open(
                         store, Path.of("/data"), 0, Clock.systemUTC(), new SplittableRandom(1));
-        checkpointer = new JournalCheckpointer(directory.journal(), 32 << 20, () -> {});
+        checkpointer =
+                new JournalCheckpointer(
+                        directory.journal(), 32 << 20, AppendBuffer.Memory.UNLIMITED, () -> {});
         flusher = new JournalFlusher(directory.journal(), 1, meter, bug::complete);
     }
 

@@ -1,10 +1,11 @@
 package io.mlog.storage.journal;
 
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.PartitionName;
-import io.mlog.storage.file.RecentAppends;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,8 +47,7 @@ public final class Journal {
     /** Null unless the journal is active. */
     private volatile @Nullable JournalRing ring;
 
-    /** Outlives a failed ring, because idle segments still refer to it. */
-    private volatile @Nullable RecentAppends recent;
+    private volatile @Nullable AppendBuffer buffer;
 
     /** The ring of the last round, which has a file open. Owned by the thread of the rounds. */
     private @Nullable JournalRing lastUsed;
@@ -164,6 +164,24 @@ public final class Journal {
         }
     }
 
+    /** Measures the disk. If the buffered appends might not fit, no further ones are buffered. */
+    boolean hasSpaceForBuffer() {
+        AppendBuffer appends = Objects.requireNonNull(buffer);
+        boolean fits = hasFreeBytes(appends.maxBytes());
+        if (!fits) {
+            appends.deferWrites(false);
+        }
+        return fits;
+    }
+
+    boolean hasFreeBytes(long bytes) {
+        try {
+            return owner.freeBytes() >= bytes;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
     boolean discards(PartitionName name, long roundAddress) {
         JournalState now = state;
         return now != null && now.discards(name, roundAddress);
@@ -171,9 +189,9 @@ public final class Journal {
 
     // ---- logs
 
-    /** The buffer for copies of appends; null while the journal is absent. Does not block. */
-    public @Nullable RecentAppends recentAppends() {
-        return ring == null ? null : recent;
+    /** The buffer for small appends; null unless the journal is active. Does not block. */
+    public @Nullable AppendBuffer buffer() {
+        return ring == null ? null : buffer;
     }
 
     /** Whether a start would replay entries for this partition. Does not block. */
@@ -207,7 +225,7 @@ public final class Journal {
     // ---- the checkpointer
 
     /** Creates the first file, the state and the format, in that order. */
-    synchronized void activate(long maxBytes) throws IOException {
+    synchronized void activate(long maxBytes, AppendBuffer appends) throws IOException {
         long journalId = owner.newJournalId();
         JournalRing created = new JournalRing(directory, journalId, maxBytes);
         present = true;
@@ -215,9 +233,7 @@ public final class Journal {
         created.grow();
         save(new JournalState(journalId, 0, Map.of()));
         owner.needsReplay(true);
-        if (recent == null) {
-            recent = new RecentAppends(created.fileBytes() / 2);
-        }
+        buffer = appends;
         ring = created;
     }
 

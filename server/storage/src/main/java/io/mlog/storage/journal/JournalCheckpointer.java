@@ -1,6 +1,7 @@
 package io.mlog.storage.journal;
 
 import io.mlog.model.MlogException;
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -50,11 +51,17 @@ public final class JournalCheckpointer {
     private static final long SPREAD_MS = 1000;
     private static final long MAX_PAUSE_MS = 20;
 
+    // The append buffer has at most 32 MiB, and at most an eighth of the journal's size.
+    private static final int MAX_PAGE_BYTES = 256 << 10;
+    private static final int MAX_PAGES = 128;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     private final Journal journal;
     private final LiveEntries entries;
     private final long maxBytes;
+    private final AppendBuffer buffer;
+    private final BufferWriter bufferWriter;
 
     private @Nullable Checkpoint running;
     private long unflushedSinceMs = NEVER;
@@ -82,10 +89,15 @@ public final class JournalCheckpointer {
      * @param maxBytes the journal's largest size, at least {@link Journal#MIN_BYTES}
      * @param wakeUp called by other threads when {@link #step} should run soon; must not block
      */
-    public JournalCheckpointer(Journal journal, long maxBytes, Runnable wakeUp) {
+    public JournalCheckpointer(
+            Journal journal, long maxBytes, AppendBuffer.Memory memory, Runnable wakeUp) {
         this.journal = journal;
         this.entries = journal.entries();
         this.maxBytes = maxBytes;
+        int pageBytes = (int) Math.min(MAX_PAGE_BYTES, maxBytes / 32);
+        int pages = (int) Math.min(MAX_PAGES, maxBytes / 8 / pageBytes);
+        this.buffer = new AppendBuffer(pageBytes, pages, memory, wakeUp);
+        this.bufferWriter = new BufferWriter(journal, buffer, memory, 2 * maxBytes);
         journal.onWork(wakeUp);
     }
 
@@ -96,6 +108,10 @@ public final class JournalCheckpointer {
      * @return the time in ms until the next step is due, or {@link #IDLE}
      */
     public long step(long nowMs) {
+        return Math.min(bufferWriter.step(nowMs), stepJournal(nowMs));
+    }
+
+    private long stepJournal(long nowMs) {
         JournalRing ring = journal.ring();
         if (ring != null && grow(ring, nowMs)) {
             return 0;
@@ -143,7 +159,7 @@ public final class JournalCheckpointer {
         }
         createAtMs = nowMs + RECREATE_MS;
         try {
-            journal.activate(bytes);
+            journal.activate(bytes, buffer);
         } catch (IOException e) {
             LOG.warn(
                     "cannot create the journal, so each partition is fsynced separately: {}",

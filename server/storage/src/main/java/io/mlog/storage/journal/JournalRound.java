@@ -1,8 +1,8 @@
 package io.mlog.storage.journal;
 
+import io.mlog.storage.file.AppendBuffer;
+import io.mlog.storage.file.BufferedFile;
 import io.mlog.storage.file.PartitionName;
-import io.mlog.storage.file.RecentAppends;
-import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries that one write and one fsync make durable. The batches come from {@link
- * RecentAppends} or from the segments' page cache, so an append never waits for the journal.
+ * The entries that one write and one fsync make durable. The batches come from {@link AppendBuffer}
+ * or from the segments' page cache, so an append never waits for the journal.
  *
  * <p>One thread. A round with entries must be written and forced before the next round begins.
  */
@@ -30,6 +30,7 @@ public final class JournalRound {
     private final ByteBuffer buffer;
     private final int maxEntryBytes;
     private boolean empty = true;
+    private @Nullable Boolean hasSpaceForBuffer;
 
     JournalRound(Journal journal, JournalRing ring, long address, int waitingLogs) {
         this.journal = journal;
@@ -54,43 +55,51 @@ public final class JournalRound {
      *
      * @param position where the batches start in {@code segment}
      * @param baseOffset the offset of the first batch
-     * @param copy of the latest appends to the segment, if there is one
      * @return false if the batches must be fsynced in their segment instead
      */
     public boolean add(
             JournaledLog log,
-            StoreFile segment,
+            BufferedFile segment,
             long segmentBase,
             int position,
             int sizeBytes,
-            long baseOffset,
-            RecentAppends.@Nullable Copy copy) {
-        PartitionName name = log.name();
-        int at = buffer.position() + name.sizeBytes() + JournalEntry.PLACE_BYTES;
+            long baseOffset) {
+        PartitionName name = log.entries().name;
+        byte[] encodedName = log.entries().encodedName;
+        int at = buffer.position() + encodedName.length + JournalEntry.PLACE_BYTES;
         long entryBytes = (long) at - buffer.position() + sizeBytes;
         if (entryBytes > Math.min(maxEntryBytes, buffer.remaining())
-                || journal.discards(name, address)) {
+                || journal.discards(name, address)
+                || (segment.hasUnwritten() && !hasSpaceForBuffer())) {
             return false;
         }
         ByteBuffer batches = buffer.slice(at, sizeBytes);
         try {
             // After a failed writeback, the page cache can return other bytes than were appended.
             // The fsync of the segment then reports the failure.
-            boolean whole =
-                    (copy != null && copy.read(batches, position))
-                            || segment.read(batches, position) == sizeBytes;
-            if (!whole || JournalEntry.endOffset(batches, baseOffset) == JournalEntry.INVALID) {
+            if (!segment.readRecent(batches, position)
+                    && (segment.read(batches, position) != sizeBytes
+                            || JournalEntry.endOffset(batches, baseOffset)
+                                    == JournalEntry.INVALID)) {
                 return false;
             }
         } catch (IOException e) {
             LOG.debug("cannot read {} for the journal: {}", name.topicPartition(), e.toString());
             return false;
         }
-        name.put(buffer);
+        buffer.put(encodedName);
         buffer.putLong(segmentBase).putInt(position).putInt(sizeBytes).position(at + sizeBytes);
         journal.entries().added(log, address);
         empty = false;
         return true;
+    }
+
+    /** A record that the disk has no space for must not be acknowledged. Measured once. */
+    private boolean hasSpaceForBuffer() {
+        if (hasSpaceForBuffer == null) {
+            hasSpaceForBuffer = journal.hasSpaceForBuffer();
+        }
+        return hasSpaceForBuffer;
     }
 
     /**

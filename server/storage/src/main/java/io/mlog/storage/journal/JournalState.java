@@ -34,7 +34,7 @@ public record JournalState(long journalId, long head, Map<PartitionName, Long> d
 
     /** Whether the partition's entry in the round at this address must not be replayed. */
     boolean discards(PartitionName name, long roundAddress) {
-        Long last = discarded.get(name);
+        Long last = discarded.isEmpty() ? null : discarded.get(name);
         return last != null && roundAddress <= last;
     }
 

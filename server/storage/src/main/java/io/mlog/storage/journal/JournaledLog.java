@@ -1,10 +1,9 @@
 package io.mlog.storage.journal;
 
-import io.mlog.storage.file.PartitionName;
-
 /** A log as the journal sees it. */
 public interface JournaledLog {
-    PartitionName name();
+    /** Always the same object. */
+    LogEntries entries();
 
     /**
      * Makes everything that was appended so far durable in the segments, so that the journal's

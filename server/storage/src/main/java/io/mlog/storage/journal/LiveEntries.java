@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * entries. Any thread; never blocks on the disk.
  */
 final class LiveEntries {
-    /** For each partition, the address of the last round with an entry for it. */
-    private final Map<PartitionName, Long> lastRounds = new HashMap<>();
+    /** The partitions whose last entry is after the head. */
+    private final Map<PartitionName, LogEntries> live = new HashMap<>();
 
     /** Logs with entries that no checkpoint has taken care of yet. */
     private final Set<JournaledLog> unflushed = new LinkedHashSet<>();
@@ -23,13 +23,23 @@ final class LiveEntries {
     /** Partitions with entries of the previous process, whose logs are not recovered yet. */
     private final Set<PartitionName> unrecovered = new HashSet<>();
 
-    synchronized void added(JournaledLog log, long roundAddress) {
-        lastRounds.put(log.name(), roundAddress);
-        unflushed.add(log);
+    /** Takes the monitor only for a log's first entry after a checkpoint has taken the log. */
+    void added(JournaledLog log, long roundAddress) {
+        LogEntries entries = log.entries();
+        entries.lastRound = roundAddress;
+        if (!entries.registered) {
+            synchronized (this) {
+                entries.registered = true;
+                live.put(entries.name, entries);
+                unflushed.add(log);
+            }
+        }
     }
 
     synchronized void inherited(PartitionName name, long roundAddress, boolean needed) {
-        lastRounds.put(name, roundAddress);
+        LogEntries entries = new LogEntries(name);
+        entries.lastRound = roundAddress;
+        live.put(name, entries);
         if (needed) {
             unrecovered.add(name);
         }
@@ -45,16 +55,22 @@ final class LiveEntries {
 
     /** Null if a start would replay nothing for this partition. */
     synchronized @Nullable Long lastRound(PartitionName name) {
-        return lastRounds.get(name);
+        LogEntries entries = live.get(name);
+        return entries == null ? null : entries.lastRound;
     }
 
     synchronized void discarded(PartitionName name) {
-        lastRounds.remove(name);
+        LogEntries entries = live.remove(name);
+        if (entries != null) {
+            entries.registered = false;
+        }
     }
 
     /** The rounds below this address are no longer replayed. */
     synchronized void headMoved(long head) {
-        lastRounds.values().removeIf(address -> address < head);
+        List<LogEntries> passed =
+                live.values().stream().filter(entries -> entries.lastRound < head).toList();
+        passed.forEach(entries -> discarded(entries.name));
     }
 
     synchronized int unflushedCount() {
@@ -65,6 +81,7 @@ final class LiveEntries {
     synchronized List<JournaledLog> takeUnflushed() {
         List<JournaledLog> taken = List.copyOf(unflushed);
         unflushed.clear();
+        taken.forEach(log -> log.entries().registered = false);
         return taken;
     }
 

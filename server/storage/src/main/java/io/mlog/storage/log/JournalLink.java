@@ -1,12 +1,13 @@
 package io.mlog.storage.log;
 
 import io.mlog.model.MlogException;
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
-import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.journal.JournaledLog;
+import io.mlog.storage.journal.LogEntries;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.Boundaries;
@@ -27,6 +28,8 @@ final class JournalLink implements JournaledLog {
     private final LogFlush flush;
     private final Journal journal;
     private final PartitionName name;
+    private final LogEntries entries;
+    private final Runnable bufferWriter = this::tryWriteBuffered;
 
     /** The end of the last durable entry; null if there is none. Written under the monitor. */
     private volatile @Nullable LogPosition journaled;
@@ -46,11 +49,12 @@ final class JournalLink implements JournaledLog {
         this.flush = flush;
         this.journal = journal;
         this.name = new PartitionName(log.topicPartition(), log.context().topicId());
+        this.entries = new LogEntries(name);
     }
 
     @Override
-    public PartitionName name() {
-        return name;
+    public LogEntries entries() {
+        return entries;
     }
 
     /** The end of the part that survives a power loss, in the segments or in the journal. */
@@ -62,13 +66,40 @@ final class JournalLink implements JournaledLog {
     }
 
     /**
-     * Takes note of an append, from index {@code first} of the buffer. A log that does not use the
-     * journal copies nothing. The log's writer.
+     * Appends to the active segment without writing to its file. The log's writer.
+     *
+     * @return false if nothing was appended
+     */
+    boolean appendToBuffer(Segment active, ByteBuffer batches, long nowMs, int indexIntervalBytes)
+            throws IOException {
+        AppendBuffer buffer = journal.buffer();
+        if (active.file().isDue()) {
+            active.file().writeBuffered();
+        }
+        return buffer != null
+                && active.appendToBuffer(buffer, bufferWriter, batches, nowMs, indexIntervalBytes);
+    }
+
+    /**
+     * Takes note of a written append, from index {@code first} of the batches. A log that does not
+     * use the journal copies nothing. The log's writer.
      */
     void appended(Segment active, ByteBuffer batches, int first) {
-        RecentAppends recent = used ? journal.recentAppends() : null;
-        if (recent != null) {
-            active.copyLastAppend(recent, batches, first);
+        AppendBuffer buffer = used ? journal.buffer() : null;
+        if (buffer != null) {
+            int position = active.end().position() - (batches.limit() - first);
+            active.file().remember(buffer, batches, first, position);
+        }
+    }
+
+    /** After a temporary failure, the appends stay buffered. */
+    private void tryWriteBuffered() {
+        try {
+            log.writeBuffered();
+        } catch (MlogException failure) {
+            if (log.health().offlineReason().isPresent()) {
+                whenFlushFails.run();
+            }
         }
     }
 
@@ -92,13 +123,7 @@ final class JournalLink implements JournaledLog {
         this.whenFlushFails = whenFlushFails;
 
         if (!round.add(
-                this,
-                active.file(),
-                from.segmentBase(),
-                from.position(),
-                bytes,
-                from.offset(),
-                active.recentAppends())) {
+                this, active.file(), from.segmentBase(), from.position(), bytes, from.offset())) {
             return null;
         }
         boundaries.remember(end); // The high watermark will be here, so reads will end here.
@@ -151,6 +176,7 @@ final class JournalLink implements JournaledLog {
     }
 
     private void discardEntries() throws IOException {
+        log.writeBuffered();
         if (journal.hasEntries(name)) {
             flush.flush();
             try {

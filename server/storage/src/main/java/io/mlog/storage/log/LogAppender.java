@@ -48,7 +48,7 @@ final class LogAppender {
         config = next;
     }
 
-    long append(ByteBuffer batches, int leaderEpoch, long nowMs) {
+    long append(ByteBuffer batches, int leaderEpoch, long nowMs, boolean mayBuffer) {
         log.health().check();
         BatchRun run = BatchRun.of(batches, log.topicPartition());
         LeaderEpochs before = log.epochs();
@@ -67,12 +67,12 @@ final class LogAppender {
         run.assign(batches, baseOffset, leaderEpoch);
         log.epochs(before.with(leaderEpoch, baseOffset));
         takeSnapshotWhenDue(run.sizeBytes(), baseOffset);
-        write(active, batches, nowMs, before);
+        write(active, batches, nowMs, before, mayBuffer);
         return baseOffset;
     }
 
     /** Each piece is added to the producer state before the next one is written. */
-    void appendCopied(ByteBuffer batches, long nowMs) {
+    void appendCopied(ByteBuffer batches, long nowMs, boolean mayBuffer) {
         log.health().check();
         CopiedBatches.check(batches, log.topicPartition(), log.endOffset(), log.epochs().latest());
         takeSpace(batches, nowMs);
@@ -86,7 +86,7 @@ final class LogAppender {
             LeaderEpochs before = log.epochs();
             log.epochs(CopiedBatches.epochs(before, batches));
             takeSnapshotWhenDue(to - first, log.endOffset());
-            write(active, batches, nowMs, before);
+            write(active, batches, nowMs, before, mayBuffer);
             for (int at = first; at < to; at += BatchHeader.sizeBytes(batches, at)) {
                 producers.copied(batches, at);
             }
@@ -144,6 +144,7 @@ final class LogAppender {
 
     private void rollActive() {
         Segment old = log.segments().active();
+        log.writeBuffered();
         try {
             Segment next = Segment.create(log.store(), log.context().files(old.end().offset()));
             flush.namesChanged();
@@ -163,12 +164,20 @@ final class LogAppender {
         takeSnapshot(old.end().offset());
     }
 
-    private void write(Segment active, ByteBuffer batches, long nowMs, LeaderEpochs before) {
+    private void write(
+            Segment active,
+            ByteBuffer batches,
+            long nowMs,
+            LeaderEpochs before,
+            boolean mayBuffer) {
         int first = batches.position();
         try {
-            active.append(batches, nowMs, config.indexIntervalBytes());
+            int interval = config.indexIntervalBytes();
+            if (!mayBuffer || !journal.appendToBuffer(active, batches, nowMs, interval)) {
+                active.append(batches, nowMs, interval);
+                journal.appended(active, batches, first);
+            }
             log.written(active);
-            journal.appended(active, batches, first);
             log.moved();
         } catch (NoDescriptorException nothingWritten) {
             log.epochs(before);
@@ -184,7 +193,7 @@ final class LogAppender {
                 throw log.disk().exhausted();
             }
             log.epochs(after);
-            write(active, batches.position(first), nowMs, before);
+            write(active, batches.position(first), nowMs, before, mayBuffer);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.storage.log;
 
+import io.mlog.model.MlogException;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileFailure;
@@ -71,7 +72,7 @@ final class LogFlush {
     /**
      * Saves the epochs that recovery could not; the caller holds the lock.
      *
-     * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR
+     * @throws MlogException DISK_FULL, STORAGE_ERROR
      */
     void saveRecoveredEpochs() {
         if (!epochsAreSaved) {
@@ -205,7 +206,11 @@ final class LogFlush {
 
     private void force(FlushPlan plan) {
         try {
+            log.writeBuffered(); // After the plan was made, so that all of its bytes are written.
             plan.force(log.context());
+        } catch (MlogException e) {
+            namesChanged();
+            throw e;
         } catch (NoDescriptorException e) {
             namesChanged(); // The plan has taken this mark, and the directory is not synced.
             throw e.retriable();

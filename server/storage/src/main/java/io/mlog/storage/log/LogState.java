@@ -3,11 +3,14 @@ package io.mlog.storage.log;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.DiskShare;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.NoDescriptorException;
+import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.recovery.FirstSegmentMark;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -98,6 +101,29 @@ final class LogState {
         OptionalLong later = laterMs.get();
         if (later.isPresent()) {
             segment.redate(later.getAsLong());
+        }
+    }
+
+    /**
+     * Writes the appends that are only in memory. Only the active segment can have any.
+     *
+     * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR
+     */
+    void writeBuffered() {
+        Segment active = segments.active();
+        if (!active.file().hasUnwritten()) {
+            return;
+        }
+        try {
+            active.file().writeBuffered();
+            written(active);
+        } catch (NoSpaceException e) {
+            throw disk().exhausted();
+        } catch (NoDescriptorException e) {
+            throw e.retriable();
+        } catch (IOException e) {
+            active.file().abandon();
+            throw health.fail("a write failed", e);
         }
     }
 

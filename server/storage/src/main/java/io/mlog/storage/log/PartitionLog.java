@@ -11,6 +11,7 @@ import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;
+import io.mlog.storage.file.BufferedFile;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.NoSpaceException;
@@ -132,7 +133,17 @@ public final class PartitionLog {
      *     batches
      */
     public long append(ByteBuffer batches, int leaderEpoch, long nowMs) {
-        return appender.append(batches, leaderEpoch, nowMs);
+        return append(batches, leaderEpoch, nowMs, false);
+    }
+
+    /**
+     * As {@link #append(ByteBuffer, int, long)}.
+     *
+     * @param mayBuffer whether the batches may stay in the process's memory. The caller must then
+     *     not acknowledge them before {@link #flushedOffset} has passed them.
+     */
+    public long append(ByteBuffer batches, int leaderEpoch, long nowMs, boolean mayBuffer) {
+        return appender.append(batches, leaderEpoch, nowMs, mayBuffer);
     }
 
     /**
@@ -146,7 +157,17 @@ public final class PartitionLog {
      * @throws io.mlog.model.MlogException as {@link #append}
      */
     public void appendCopied(ByteBuffer batches, long nowMs) {
-        appender.appendCopied(batches, nowMs);
+        appendCopied(batches, nowMs, false);
+    }
+
+    /** As {@link #appendCopied(ByteBuffer, long)}, and may buffer the batches like an append. */
+    public void appendCopied(ByteBuffer batches, long nowMs, boolean mayBuffer) {
+        appender.appendCopied(batches, nowMs, mayBuffer);
+    }
+
+    /** Whether some appends are not in the segment's file yet. Any thread. */
+    public boolean hasBufferedAppends() {
+        return log.segments().active().file().hasUnwritten();
     }
 
     /**
@@ -759,6 +780,7 @@ public final class PartitionLog {
         try {
             flush.exclusively(() -> {
                 log.health().refuse(code, message);
+                writeForLastReaders();
                 for (Segment segment : log.segments().list()) {
                     log.dropped().addClosing(segment);
                 }
@@ -770,6 +792,16 @@ public final class PartitionLog {
             log.segments().closed().unlock();
         }
         log.dropped().reap();
+    }
+
+    private void writeForLastReaders() {
+        BufferedFile file = log.segments().active().file();
+        try {
+            file.writeBuffered();
+        } catch (IOException e) {
+            LOGGER.debug("cannot write the last appends of {}: {}", topicPartition(), e.toString());
+            file.abandon(); // The journal keeps those that were acknowledged.
+        }
     }
 
     /** Notes that the directory of the retired log is durably renamed for deletion. */

@@ -1,9 +1,10 @@
 package io.mlog.storage.segment;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.storage.file.AppendBuffer;
+import io.mlog.storage.file.BufferedFile;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoDescriptorException;
-import io.mlog.storage.file.RecentAppends;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,13 +47,12 @@ public final class Segment {
 
     private final FileStore store;
     private final SegmentFiles files;
-    private final StoreFile file;
+    private final BufferedFile file;
     private final AtomicInteger holders = new AtomicInteger(1);
     private final VerifiedRanges verified = new VerifiedRanges();
     private final SegmentTimes times = new SegmentTimes();
     private volatile BatchBoundary end;
     private volatile Boundaries boundaries = new Boundaries();
-    private volatile RecentAppends.@Nullable Copy recentAppends;
     private volatile @Nullable SegmentIndex index;
     private volatile TransactionIndex transactions;
     private volatile long maxTimestamp;
@@ -73,7 +73,7 @@ public final class Segment {
     private Segment(FileStore store, SegmentFiles files, StoreFile file, BatchBoundary end) {
         this.store = store;
         this.files = files;
-        this.file = file;
+        this.file = new BufferedFile(file);
         this.end = end;
         this.transactions = new TransactionIndex(store, this, end.position() == 0);
     }
@@ -164,9 +164,34 @@ public final class Segment {
 
     /** Writes batches that already have their offsets; readers see them when it returns. */
     public void append(ByteBuffer batches, long nowMs, int indexIntervalBytes) throws IOException {
-        BatchBoundary start = end;
         int first = batches.position();
-        file.write(batches, start.position());
+        file.write(batches, end.position());
+        appended(batches, first, nowMs, indexIntervalBytes);
+    }
+
+    /**
+     * As {@link #append}, but leaves the batches in the buffer. See {@link BufferedFile#defer}.
+     *
+     * @return false if nothing was appended
+     */
+    public boolean appendToBuffer(
+            AppendBuffer buffer,
+            Runnable writer,
+            ByteBuffer batches,
+            long nowMs,
+            int indexIntervalBytes)
+            throws IOException {
+        int first = batches.position();
+        boolean buffered = file.defer(buffer, batches, end.position(), writer);
+        if (buffered) {
+            appended(batches, first, nowMs, indexIntervalBytes);
+        }
+        return buffered;
+    }
+
+    private void appended(ByteBuffer batches, int first, long nowMs, int indexIntervalBytes)
+            throws IOException {
+        BatchBoundary start = end;
         verified.writing(start.position(), store.uptimeMs());
         BatchBoundary at = start;
         long largest = maxTimestamp;
@@ -203,16 +228,6 @@ public final class Segment {
         }
     }
 
-    /** Keeps the batches of the last {@link #append} in memory, if they are small. */
-    public void copyLastAppend(RecentAppends recent, ByteBuffer batches, int first) {
-        int position = end.position() - (batches.limit() - first);
-        recentAppends = recent.add(batches, first, position, recentAppends);
-    }
-
-    public RecentAppends.@Nullable Copy recentAppends() {
-        return recentAppends;
-    }
-
     /** Removes bytes that a failed append left after the end. */
     public void cutToEnd() throws IOException {
         cut(end.position());
@@ -243,7 +258,6 @@ public final class Segment {
         shorter.deleteFiles();
         store.delete(files.transactionIndex());
         verified.forget();
-        recentAppends = null;
         end = cut;
         boundaries = new Boundaries();
         synchronized (this) {
@@ -350,7 +364,6 @@ public final class Segment {
         }
         boundaries.clear();
         verified.forget();
-        recentAppends = null;
         file.releaseDescriptor();
     }
 
@@ -522,7 +535,7 @@ public final class Segment {
         return files;
     }
 
-    public StoreFile file() {
+    public BufferedFile file() {
         return file;
     }
 

@@ -1,7 +1,6 @@
 package io.mlog.storage.segment;
 
 import io.mlog.records.RecordsSlice;
-import io.mlog.storage.file.RecentAppends;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +46,7 @@ public final class SegmentSlice implements RecordsSlice {
     @Override
     public @Nullable FileChannel fileChannel() {
         if (channel == null) {
-            channel = segment.file().channel();
+            channel = segment.file().channel(position + sizeBytes);
         }
         return channel;
     }
@@ -63,8 +62,7 @@ public final class SegmentSlice implements RecordsSlice {
         int limit = target.limit();
         target.limit(target.position() + wanted);
         try {
-            RecentAppends.Copy recent = segment.recentAppends();
-            if (recent != null && recent.read(target, position + from)) {
+            if (segment.file().readRecent(target, position + from)) {
                 return;
             }
             int count = segment.file().read(target, (long) position + from);

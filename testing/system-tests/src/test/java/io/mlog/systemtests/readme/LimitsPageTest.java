@@ -104,6 +104,7 @@ final class LimitsPageTest {
             case HISTORY ->
                     "The console's idle charts are evicted. Then a new chart is not recorded, unless replacing an active one evens out the memory of topics and groups.";
             case REMOTE_INDEXES -> "Indexes and cached chunks of the remote store are evicted.";
+            case APPEND_BUFFER -> "Small appends are written to their segments one by one.";
             case WORK ->
                     "Decompression and JSON encoding wait, or get REQUEST_TIMED_OUT. Work that can never fit gets MESSAGE_TOO_LARGE, and compaction skips such a partition.";
             case REQUEST_BUFFERS -> "Partly received requests wait, and are read in turn.";
