@@ -76,6 +76,7 @@ class CodecTest {
     }
 
     private static long storedBytes(String topic) throws IOException {
+        broker.awaitSegmentsWritten();
         try (var files = Files.list(broker.dataDir().resolve(topic + "-0"))) {
             long bytes = 0;
             for (Path file : (Iterable<Path>) files::iterator) {

@@ -90,6 +90,7 @@ class CompactionTest {
                 LIMIT, "everything closed to be compacted", () -> metric("max_dirty_ratio") == 0);
         check(writer.latest());
         writer.writeLatest(broker.address(), "least");
+        broker.awaitSegmentsWritten();
         long least = sizeBytes(broker.dataDir().resolve("least-0"));
         look();
         System.out.printf(

@@ -122,6 +122,7 @@ class JournalTest {
             Path data = broker.dataDir();
             broker.start();
             produceThroughTheJournal(broker);
+            broker.awaitSegmentsWritten();
             broker.kill9();
             Files.writeString(data.resolve("journal/state"), "not a journal state");
 

@@ -106,6 +106,7 @@ final class RunningReplicasTest {
             }
         }
         cluster.awaitConverged();
+        cluster.nodes().forEach(node -> cluster.node(node).awaitSegmentsWritten());
         return topic;
     }
 

@@ -97,6 +97,7 @@ class StartTest {
     void partitionsWithoutTheMetadataLogAreRefusedAndLeftAsTheyAre() throws Exception {
         broker.start();
         produce("kept");
+        broker.awaitSegmentsWritten();
         broker.kill9();
         Path raft = broker.dataDir().resolve("raft");
         Path elsewhere = Files.move(raft, folder.resolve("elsewhere"));

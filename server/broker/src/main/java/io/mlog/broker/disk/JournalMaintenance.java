@@ -90,6 +90,10 @@ public final class JournalMaintenance implements Feature {
                 "mlog_journal_size_bytes",
                 "Size of the journal's files; 0 while no journal is in use.",
                 (double) journal.sizeBytes());
+        samples.gauge(
+                "mlog_journal_buffered_partitions",
+                "Partitions whose latest appends are not written to their segments yet.",
+                journal.bufferedLogs());
         samples.counter(
                 "mlog_journal_written_bytes_total",
                 "Bytes written to the journal, including padding.",

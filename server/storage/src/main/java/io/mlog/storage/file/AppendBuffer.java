@@ -252,6 +252,11 @@ public final class AppendBuffer {
         return unwritten.keySet().stream().limit(limit).toList();
     }
 
+    /** How many files have unwritten appends. Any thread. */
+    public synchronized int unwrittenFiles() {
+        return unwritten.size();
+    }
+
     /** Whether appends would soon be rejected unless files are written. */
     public synchronized boolean isCrowded() {
         long capacity = (long) (lacksMemory ? pageCount : pages.length) << pageShift;

@@ -75,6 +75,6 @@ final class BufferWriter {
     private boolean isUrgent() {
         return !failing
                 && (buffer.isCrowded()
-                        || ((!hasSpace || memory.isShort()) && !buffer.oldestFiles(1).isEmpty()));
+                        || ((!hasSpace || memory.isShort()) && buffer.unwrittenFiles() > 0));
     }
 }

@@ -312,6 +312,12 @@ public final class Journal {
         return active == null ? 0 : active.sizeBytes();
     }
 
+    /** How many logs have appends that are not written to their segments yet. */
+    public int bufferedLogs() {
+        AppendBuffer appends = buffer;
+        return appends == null ? 0 : appends.unwrittenFiles();
+    }
+
     /** Bytes of rounds since the start of the process, including padding. */
     public long writtenBytes() {
         return writtenBytes.sum();

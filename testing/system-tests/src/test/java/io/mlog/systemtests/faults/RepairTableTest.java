@@ -488,6 +488,7 @@ final class RepairTableTest {
             }
         }
         cluster.awaitConverged();
+        cluster.nodes().forEach(node -> cluster.node(node).awaitSegmentsWritten());
     }
 
     private static List<String> read(String topic) {
@@ -511,6 +512,7 @@ final class RepairTableTest {
     }
 
     private static void assertReplicasAreEqual(TopicPartition partition) throws IOException {
+        cluster.nodes().forEach(node -> cluster.node(node).awaitSegmentsWritten());
         for (int node : List.of(2, 3)) {
             assertThat(log(node, partition))
                     .as("%s on node-%d", partition, node)

@@ -52,6 +52,7 @@ class UncheckedTailTest {
                     JsonRpc.call(
                             broker.rpcPort(),
                             "{\"id\":1,\"type\":\"Produce\",\"topic\":\"t\",\"acks\":2,\"text\":\"a\"}");
+                    broker.awaitSegmentsWritten();
                     broker.kill9();
                     tail[0] = UncheckedTail.of(broker.dataDir(), "t-0");
                     return tail[0].count() > 0;

@@ -183,6 +183,7 @@ public final class ObservedTopic implements AutoCloseable {
     private Map<String, Path> directories(int partition) {
         Map<String, Path> directories = new TreeMap<>();
         for (int node = 1; node <= cluster.size(); node++) {
+            cluster.node(node).awaitSegmentsWritten();
             directories.put(
                     "node-" + node, cluster.node(node).dataDir().resolve(name + "-" + partition));
         }

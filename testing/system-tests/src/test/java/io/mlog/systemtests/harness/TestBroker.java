@@ -221,6 +221,19 @@ public sealed class TestBroker implements AutoCloseable permits BrokerProcess {
                 BodyHandlers.ofString());
     }
 
+    /** Waits until the segment files have all records, for a test that reads or changes them. */
+    public void awaitSegmentsWritten() {
+        Await.until(
+                Duration.ofSeconds(60),
+                "the buffered appends of " + address(),
+                () ->
+                        http("/metrics")
+                                .body()
+                                .lines()
+                                .filter(line -> line.startsWith("mlog_journal_buffered_partitions"))
+                                .allMatch(line -> line.endsWith(" 0.0")));
+    }
+
     /** Whether its Raft port responds to a plaintext call, if only with an error. */
     public boolean answersRaftInClear() throws IOException {
         try (RawConnection raft = RawConnection.to(raftPort, STOP_LIMIT)) {

@@ -77,6 +77,7 @@ abstract class LostFileMistakes {
                     workload.write("audit", 0, 1);
                     return Files.exists(journal.resolve("0000000001.journal"));
                 });
+        broker.awaitSegmentsWritten();
         broker.kill9();
         Files.write(journal.resolve("0000000000.journal"), new byte[0]);
     }
