@@ -36,6 +36,7 @@ public final class Journal {
     private final JournalDirectory directory;
     private final Owner owner;
     private final LiveEntries entries = new LiveEntries();
+    private final WritebackQueue writebacks = new WritebackQueue();
     private final LongAdder writtenBytes = new LongAdder();
 
     /** Whether the directory may have format 2. */
@@ -194,6 +195,13 @@ public final class Journal {
         return ring == null ? null : buffer;
     }
 
+    /** Asks for a call of {@link JournaledLog#startWriteback} soon. Does not block. */
+    public void wantsWriteback(JournaledLog log) {
+        if (writebacks.add(log)) {
+            wakeUp.run();
+        }
+    }
+
     /** Whether a start would replay entries for this partition. Does not block. */
     public boolean hasEntries(PartitionName name) {
         return entries.lastRound(name) != null;
@@ -230,7 +238,9 @@ public final class Journal {
         JournalRing created = new JournalRing(directory, journalId, maxBytes);
         present = true;
         directory.create();
-        created.grow();
+        while (!created.grow()) {
+            // No round can be delayed yet, so the first file is filled without pauses.
+        }
         save(new JournalState(journalId, 0, Map.of()));
         owner.needsReplay(true);
         buffer = appends;
@@ -298,6 +308,10 @@ public final class Journal {
 
     LiveEntries entries() {
         return entries;
+    }
+
+    WritebackQueue writebacks() {
+        return writebacks;
     }
 
     Owner owner() {

@@ -17,8 +17,10 @@ import org.slf4j.LoggerFactory;
  * checkpoint flushes the segments of all logs with entries, writes their recovery points, moves the
  * head, and only then reuses the files before the head.
  *
- * <p>The work is divided into short steps, so that a long checkpoint does not delay a new file. One
- * thread; blocks.
+ * <p>The work is divided into short steps, so that a long checkpoint does not delay a new file. A
+ * round's fsync waits for everything that the disk has accepted before it, so each kind of work
+ * writes small pieces and pauses between them, unless the journal is about to be full. One thread;
+ * blocks.
  */
 public final class JournalCheckpointer {
     private static final Logger LOG = LoggerFactory.getLogger(JournalCheckpointer.class);
@@ -47,9 +49,15 @@ public final class JournalCheckpointer {
     private static final long MAX_DUE_MS = 30_000;
     private static final long DUE_MS_PER_LOG = 10;
 
-    // Fsyncs in quick succession would delay the rounds, so a checkpoint is spread over some time.
-    private static final long SPREAD_MS = 1000;
-    private static final long MAX_PAUSE_MS = 20;
+    // A checkpoint flushes its logs in groups. The writes of a group reach the disk together, which
+    // takes about a third of the CPU time. Groups grow once there would be more than this many.
+    private static final int GROUPS = 50;
+    private static final int MAX_GROUP_LOGS = 16;
+    private static final int MAX_GROUP_BYTES = 4 << 20;
+    private static final long GROUP_PAUSE_MS = 20;
+
+    /** Pause between two pieces of a new file. */
+    private static final long FILL_PAUSE_MS = 5;
 
     // The append buffer has at most 32 MiB, and at most an eighth of the journal's size.
     private static final int MAX_PAGE_BYTES = 256 << 10;
@@ -67,6 +75,8 @@ public final class JournalCheckpointer {
     private long unflushedSinceMs = NEVER;
     private long retryAtMs = NEVER;
     private long growAtMs = NEVER;
+    private long fillAtMs = NEVER;
+    private long groupAtMs = NEVER;
     private long createAtMs = NEVER;
     private long shrinkAtMs = NEVER;
     private int fewestSpares;
@@ -77,11 +87,11 @@ public final class JournalCheckpointer {
      * A checkpoint in progress.
      *
      * @param head the new head: every entry before it belongs to one of the logs
-     * @param pauseMs between two logs
+     * @param groupLogs the most logs that one step flushes
      * @param failed the logs that could not be flushed
      */
     private record Checkpoint(
-            long head, Deque<JournaledLog> logs, long pauseMs, List<MlogException> failed) {}
+            long head, Deque<JournaledLog> logs, int groupLogs, List<MlogException> failed) {}
 
     /**
      * Does nothing yet.
@@ -113,9 +123,18 @@ public final class JournalCheckpointer {
 
     private long stepJournal(long nowMs) {
         JournalRing ring = journal.ring();
-        if (ring != null && grow(ring, nowMs)) {
-            return 0;
+        long waitMs = journal.writebacks().step(nowMs);
+        if (ring != null) {
+            long growMs = grow(ring, nowMs);
+            if (growMs == 0) {
+                return 0;
+            }
+            waitMs = Math.min(waitMs, growMs);
         }
+        return Math.min(waitMs, advance(ring, nowMs));
+    }
+
+    private long advance(@Nullable JournalRing ring, long nowMs) {
         if (nowMs < retryAtMs) {
             return retryAtMs - nowMs;
         }
@@ -193,25 +212,32 @@ public final class JournalCheckpointer {
 
     // ---- files
 
-    /** Adds a file if one is needed and permitted; returns whether it did. */
-    private boolean grow(JournalRing ring, long nowMs) {
+    /** Adds a piece of a file if one is needed and permitted; returns the time until the next. */
+    private long grow(JournalRing ring, long nowMs) {
         int spares = ring.spares();
         fewestSpares = Math.min(fewestSpares, spares);
         long wanted = Math.min(SPARES, ring.bytesAfter(0) / (ring.fileBytes() / 2));
         if (spares >= wanted || ring.sizeBytes() >= ring.maxBytes() || nowMs < growAtMs) {
-            return false;
+            return IDLE;
+        }
+        boolean urgent = ring.roomBytes() < (2 * wanted - 1) * ring.fileBytes() / 4;
+        if (!urgent && nowMs < fillAtMs) {
+            return fillAtMs - nowMs;
         }
         try {
             long needed = (ring.sizeBytes() + ring.fileBytes()) * FREE_SPACE_DIVISOR;
             if (needed - ring.sizeBytes() <= journal.owner().freeBytes()) {
-                ring.grow();
-                return true;
+                if (ring.grow() || urgent) {
+                    return 0;
+                }
+                fillAtMs = nowMs + FILL_PAUSE_MS;
+                return FILL_PAUSE_MS;
             }
         } catch (IOException e) {
             LOG.debug("cannot add a file to the journal: {}", e.toString());
         }
         growAtMs = nowMs + POLL_MS;
-        return false;
+        return IDLE;
     }
 
     private void shrink(JournalRing ring, long nowMs) throws IOException {
@@ -235,36 +261,66 @@ public final class JournalCheckpointer {
         if (unflushedSinceMs == NEVER) {
             unflushedSinceMs = nowMs;
         }
-        long possible = nowMs < growAtMs ? ring.sizeBytes() : ring.maxBytes();
+        long possible = possibleBytes(ring, nowMs);
         return bytes >= Math.min(possible / 2, Math.max(MIN_DUE_BYTES, logs * DUE_BYTES_PER_LOG))
                 || nowMs - unflushedSinceMs
                         >= Math.clamp(logs * DUE_MS_PER_LOG, MIN_DUE_MS, MAX_DUE_MS);
     }
 
+    private long possibleBytes(JournalRing ring, long nowMs) {
+        return nowMs < growAtMs ? ring.sizeBytes() : ring.maxBytes();
+    }
+
     private void begin(long head) {
         List<JournaledLog> logs = entries.takeUnflushed();
-        long pauseMs = Math.min(MAX_PAUSE_MS, SPREAD_MS / Math.max(1, logs.size()));
-        running = new Checkpoint(head, new ArrayDeque<>(logs), pauseMs, new ArrayList<>());
+        int groupLogs = Math.min(MAX_GROUP_LOGS, 1 + logs.size() / GROUPS);
+        running = new Checkpoint(head, new ArrayDeque<>(logs), groupLogs, new ArrayList<>());
         unflushedSinceMs = NEVER;
     }
 
-    /** Flushes one log or ends the checkpoint; returns the pause before the next step. */
+    /** Flushes a group of logs or ends the checkpoint; returns the pause before the next step. */
     private long proceed(Checkpoint checkpoint, @Nullable JournalRing ring, long nowMs)
             throws IOException {
-        JournaledLog log = checkpoint.logs().poll();
-        if (log == null) {
+        if (checkpoint.logs().isEmpty()) {
             running = null;
+            groupAtMs = NEVER;
             finish(checkpoint, ring, nowMs);
             return 0;
         }
-        try {
-            log.flushSegments();
-        } catch (MlogException e) {
-            checkpoint.failed().add(e);
-            entries.stillUnflushed(log);
+        boolean urgent = ring == null || isNearlyFull(ring, nowMs);
+        if (!urgent && nowMs < groupAtMs) {
+            return groupAtMs - nowMs;
         }
-        boolean urgent = ring == null || ring.spares() < SPARES - 1;
-        return urgent || checkpoint.logs().isEmpty() ? 0 : checkpoint.pauseMs();
+        for (JournaledLog log : startGroup(checkpoint)) {
+            try {
+                log.flushSegments();
+            } catch (MlogException e) {
+                checkpoint.failed().add(e);
+                entries.stillUnflushed(log);
+            }
+        }
+        groupAtMs = nowMs + GROUP_PAUSE_MS;
+        return urgent || checkpoint.logs().isEmpty() ? 0 : GROUP_PAUSE_MS;
+    }
+
+    private boolean isNearlyFull(JournalRing ring, long nowMs) {
+        return ring.bytesAfter(journal.head()) >= possibleBytes(ring, nowMs) / 8 * 5;
+    }
+
+    /** Takes the next logs of the checkpoint, and starts the writeback of all of them. */
+    private static List<JournaledLog> startGroup(Checkpoint checkpoint) {
+        List<JournaledLog> group = new ArrayList<>();
+        long bytes = 0;
+        while (group.size() < checkpoint.groupLogs()
+                && bytes < MAX_GROUP_BYTES
+                && !checkpoint.logs().isEmpty()) {
+            JournaledLog log = checkpoint.logs().remove();
+            group.add(log);
+            if (checkpoint.groupLogs() > 1) {
+                bytes += log.startWriteback(true);
+            }
+        }
+        return group;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the counter.

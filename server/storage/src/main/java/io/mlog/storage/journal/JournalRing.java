@@ -61,6 +61,9 @@ final class JournalRing {
     private @Nullable StoreFile open;
     private int openNumber;
 
+    /** Zeros in the file that is being added. Owned by the thread that maintains the files. */
+    private int filledBytes;
+
     /** A ring without files. */
     JournalRing(JournalDirectory directory, long journalId, long maxBytes) {
         long blocks = maxBytes / PARTS / RoundHeader.BLOCK_BYTES;
@@ -113,6 +116,11 @@ final class JournalRing {
     /** Number of files that are ready and not in use yet. Any thread. */
     synchronized int spares() {
         return ready - current - 1;
+    }
+
+    /** Bytes that rounds can still take without another file. Any thread. */
+    synchronized long roomBytes() {
+        return -bytesAfter(Address.of(ready, 0));
     }
 
     /** The address of the next round, or {@link #FULL}. Any thread. */
@@ -194,38 +202,62 @@ final class JournalRing {
 
     // ---- the thread that maintains the files
 
-    /** Adds a file of zeros, durably. */
-    void grow() throws IOException {
+    /**
+     * Writes the next piece of a new file of zeros.
+     *
+     * @return whether the file is complete, durable and ready for rounds
+     */
+    boolean grow() throws IOException {
         FileStore store = directory.store();
-        int number = ready();
-        store.delete(directory.file(number));
+        Path path = directory.file(ready());
         try {
-            store.open(directory.file(number), FileStore.Open.CREATE).close();
-            fill(directory.file(number));
+            if (filledBytes == 0) {
+                store.delete(path);
+                store.open(path, FileStore.Open.CREATE).close();
+            }
+            filledBytes = fill(path, filledBytes);
+            if (filledBytes < fileBytes) {
+                return false;
+            }
             store.syncDirectory(directory.path());
         } catch (IOException e) {
-            store.delete(directory.file(number));
+            filledBytes = 0;
+            store.delete(path);
             throw e;
         }
+        filledBytes = 0;
         synchronized (this) {
             ready++;
         }
+        return true;
     }
 
     /**
-     * While rounds are large, the file stays sparse. The zeros would double the load on the disk,
-     * and the metadata adds little to the fsync of a large round.
+     * Writes one piece and returns its end. While rounds are large, the rest of the file stays
+     * sparse. The zeros would double the load on the disk, and the metadata adds little to the
+     * fsync of a large round.
      */
-    private void fill(Path path) throws IOException {
+    private int fill(Path path, int position) throws IOException {
         boolean sparse =
                 roundBytes
                         >= Math.max(fileBytes / LARGE_ROUNDS_PER_FILE, 2 * RoundHeader.BLOCK_BYTES);
-        int from = sparse ? fileBytes - RoundHeader.BLOCK_BYTES : 0;
+        int from = sparse ? fileBytes - RoundHeader.BLOCK_BYTES : position;
+        int to = Math.min(fileBytes, from + zeros.capacity());
         try (StoreFile file = directory.store().open(path, FileStore.Open.WRITE_BLOCKS)) {
-            for (int at = from; at < fileBytes; at += zeros.capacity()) {
-                file.write(zeros.clear().limit(Math.min(zeros.capacity(), fileBytes - at)), at);
+            file.write(zeros.clear().limit(to - from), from);
+            if (to == fileBytes) {
+                file.force();
             }
-            file.force();
+        }
+        return to;
+    }
+
+    /** Deletes an incomplete new file, whose number is about to be taken or to become wrong. */
+    private void abandonNewFile() throws IOException {
+        if (filledBytes > 0) {
+            filledBytes = 0;
+            directory.store().delete(directory.file(ready()));
+            directory.store().syncDirectory(directory.path());
         }
     }
 
@@ -239,6 +271,9 @@ final class JournalRing {
             from = oldest;
         }
         int count = Address.file(head) - from;
+        if (count > 0) {
+            abandonNewFile();
+        }
         for (int i = 0; i < count; i++) {
             directory.store().rename(directory.file(from + i), directory.file(ready() + i));
         }
@@ -253,6 +288,7 @@ final class JournalRing {
 
     /** Deletes one spare file, if there is one. */
     void shrink() throws IOException {
+        abandonNewFile();
         int number;
         synchronized (this) {
             if (spares() == 0) {

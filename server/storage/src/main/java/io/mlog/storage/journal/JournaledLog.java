@@ -12,4 +12,13 @@ public interface JournaledLog {
      * @throws io.mlog.model.MlogException if that failed; the journal then keeps the entries
      */
     void flushSegments();
+
+    /**
+     * Starts the writeback of the active segment, so that {@link #flushSegments} has less to write.
+     * Makes nothing durable and never fails. May block.
+     *
+     * @param toEnd false leaves out the last pages, which further appends would change again
+     * @return the size of the range that is not flushed yet, or 0 if nothing was started
+     */
+    int startWriteback(boolean toEnd);
 }

@@ -129,6 +129,9 @@ final class JournalLink implements JournaledLog {
         boundaries.remember(end); // The high watermark will be here, so reads will end here.
         LogPosition to = new LogPosition(from.segmentBase(), end.position(), end.offset());
         used = true;
+        if (SegmentWriteback.isDue(active, from.position(), end.position())) {
+            journal.wantsWriteback(this);
+        }
         int added = generation;
         return () -> reached(to, added);
     }
@@ -149,6 +152,11 @@ final class JournalLink implements JournaledLog {
             whenFlushFails.run();
             throw failure;
         }
+    }
+
+    @Override
+    public int startWriteback(boolean toEnd) {
+        return SegmentWriteback.start(log.segments().active(), toEnd);
     }
 
     /** The log's directory is durably deleted, so the log needs its entries no longer. */

@@ -295,6 +295,11 @@ public final class Segment {
         durableCuts = Math.max(durableCuts, cutsBefore);
     }
 
+    /** The end of the bytes that are durable in this segment's file. */
+    public int flushedPosition() {
+        return flushedPosition;
+    }
+
     /** Whether bytes that were truncated could come back after a power loss. */
     public boolean hasUnflushedCut() {
         return durableCuts != cuts;

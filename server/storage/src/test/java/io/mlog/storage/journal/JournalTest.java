@@ -206,6 +206,9 @@ class JournalTest {
                     .allMatch(file -> file.startsWith(Disk.LOG_DIR));
 
             journaled.maintain();
+            assertThat(forced).as("woken early").allMatch(file -> file.startsWith(Disk.LOG_DIR));
+
+            journaled.after(20);
             assertThat(forced).anyMatch(file -> file.startsWith(other.directory()));
             assertThat(forced.getLast()).isEqualTo(JournaledDisk.JOURNAL);
         }
@@ -383,7 +386,9 @@ class JournalTest {
             List<Path> written = new ArrayList<>();
             disk.faults().failWrites(file -> !written.add(file), 0);
 
-            journaled.step();
+            for (int piece = 1; piece < 4; piece++) {
+                journaled.after(5);
+            }
 
             assertThat(disk.sizeOf(journaled.files().get(1))).isEqualTo(1 << 20);
             return written.size();
