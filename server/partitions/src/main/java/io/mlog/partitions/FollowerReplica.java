@@ -53,6 +53,12 @@ final class FollowerReplica implements Role {
     private long takenLogStart;
 
     /**
+     * Whether the leader has agreed with a record that it still has. The whole log is then a prefix
+     * of the leader's, also above the high watermark.
+     */
+    private boolean matchesLeader;
+
+    /**
      * Begins to follow the leader of {@code view}.
      *
      * @param partition this replica as its fetchers see it
@@ -341,6 +347,10 @@ final class FollowerReplica implements Role {
      */
     private void append(ReplicaData data, CopiedRun run) {
         ByteBuffer good = data.records().duplicate().limit(run.end());
+        matchesLeader |=
+                data.logStartOffset() >= 0
+                        && replica.log().logEndOffset()
+                                > Math.max(data.logStartOffset(), replica.log().logStartOffset());
         try {
             replica.log()
                     .rollForHold(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
@@ -385,10 +395,12 @@ final class FollowerReplica implements Role {
         replica.publishToConsumers(reached || replica.everTold());
     }
 
-    /** Records above the high watermark are held only if they came from the present leader. */
+    /** Records above the high watermark are held only if the leader is known to have had them. */
     private void advanceLogStart(long offset) {
         long committed = replica.highWatermark().value();
-        if (committed < offset && replica.log().epochForOffset(committed) != leaderEpoch()) {
+        if (committed < offset
+                && !matchesLeader
+                && replica.log().epochForOffset(committed) != leaderEpoch()) {
             replica.log().advanceLogStart(committed);
             replica.log().held().excludeBelow(offset);
         }

@@ -12,6 +12,7 @@ import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.log.RetentionLimits;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,14 @@ public final class PartitionMaintenance implements FlushTarget {
      * @return how many were dropped
      */
     public int clean() {
+        return clean(() -> true);
+    }
+
+    /**
+     * As {@link #clean()}, but a leader with followers applies the topic's retention only if {@code
+     * followersReady} returns true. That is asked after the limits were read, so it covers them.
+     */
+    public int clean(BooleanSupplier followersReady) {
         int[] dropped = {0};
         boolean[] needsBase = {false};
         PartitionSettings now = replica.settings();
@@ -138,7 +147,7 @@ public final class PartitionMaintenance implements FlushTarget {
                 dropped[0] =
                         replica.log()
                                 .deleteExpired(
-                                        totalRetention(now),
+                                        totalRetention(now, followersReady),
                                         deletionMs,
                                         replica.context().timer().nowMs());
                 dropped[0] += localRetention.apply(deletionMs);
@@ -168,14 +177,19 @@ public final class PartitionMaintenance implements FlushTarget {
      * A linked log keeps what its source keeps, and may be the only copy if the source is lost. Old
      * segments are still closed, so that the source's log start offset can drop them.
      */
-    private RetentionLimits totalRetention(PartitionSettings settings) {
+    private RetentionLimits totalRetention(
+            PartitionSettings settings, BooleanSupplier followersReady) {
+        boolean delayed =
+                replica.role() instanceof LeaderReplica leader
+                        && leader.hasFollowers()
+                        && !followersReady.getAsBoolean();
         long highWatermark = replica.highWatermark().value();
         // Other replicas follow the leader's log start offset, so that a wrong clock costs no copy.
         return new RetentionLimits(
                 replica.leads() ? settings.retentionMs() : -1,
                 settings.retentionBytes(),
                 highWatermark,
-                knowsLink() && !replica.link().isCopy()
+                knowsLink() && !replica.link().isCopy() && !delayed
                         ? Math.min(highWatermark, replica.tiered().expirableEnd())
                         : 0,
                 false);

@@ -39,6 +39,50 @@ final class HeldRetentionTest extends ThreeReplicas {
     }
 
     @Test
+    void aFollowerWhoseMetadataLagsStillHoldsWhatTheLeaderExpires() throws IOException {
+        second.holds = false;
+        shortenRetention(leader);
+        leader.partition.maintenance().clean(() -> second.holds);
+        produce(leader, "c");
+        second.catchUpWith(leader);
+        third.catchUpWith(leader);
+        second.catchUpWith(leader);
+
+        second.holds = true;
+        time.pass(1000);
+        leader.partition.maintenance().clean(() -> second.holds);
+        produce(leader, "d");
+        second.catchUpWith(leader);
+
+        assertThat(held(second)).containsExactly("0-3");
+    }
+
+    @Test
+    void aPurgeAfterAFailoverExcludesNoRecordsThatMatchTheLeaders() throws IOException {
+        produce(leader, "c", "d", "e");
+        third.fetchFrom(leader);
+        third.flush();
+        second.catchUpWith(leader);
+        // The records are committed while the third broker is outside the ISR.
+        leader.image(1, 1, 2, 1, 1, 2);
+        second.catchUpWith(leader);
+        assertThat(second.partition.highWatermark()).isEqualTo(5);
+        assertThat(third.partition.highWatermark()).isEqualTo(2);
+        second.image(2, 2, 3, 1, 2);
+        third.image(2, 2, 3, 1, 2);
+
+        third.holds = false;
+        var _ = second.deleteBefore(3);
+        third.catchUpWith(second);
+        third.holds = true;
+        expire(second);
+        produce(second, "f");
+        third.catchUpWith(second);
+
+        assertThat(held(third)).containsExactly("3-5");
+    }
+
+    @Test
     void aFollowerThatWasOfflineHoldsItsRecordsWhenItsLogIsReset() throws IOException {
         third.checkpoint();
         third.crash(Crash.POWER);
@@ -107,11 +151,15 @@ final class HeldRetentionTest extends ThreeReplicas {
     }
 
     private void expire(Node leading) {
+        shortenRetention(leading);
+        assertThat(leading.partition.maintenance().clean()).isPositive();
+    }
+
+    private void shortenRetention(Node leading) {
         leading.partition.update(
                 new PartitionSettings(TestSettings.of(Map.of("retention.ms", "7"))),
                 LogConfig.DEFAULT);
         time.pass(1000);
-        assertThat(leading.partition.maintenance().clean()).isPositive();
     }
 
     private static List<String> held(Node node) throws IOException {

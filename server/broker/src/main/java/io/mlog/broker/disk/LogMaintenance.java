@@ -1,5 +1,6 @@
 package io.mlog.broker.disk;
 
+import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.config.StorageConfig;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.MlogException;
@@ -54,6 +55,7 @@ public final class LogMaintenance implements Feature {
     private final RestingLogs resting;
     private final SetAsideData setAside;
     private final RetentionHolds holds;
+    private final RetentionGate gate;
     private final LossNotes losses;
     private int partialCheckpoints;
     private Iterator<Partition> scrubbed = List.<Partition>of().iterator();
@@ -75,6 +77,12 @@ public final class LogMaintenance implements Feature {
                         rescued.setAside(),
                         broker.log()::image);
         this.holds = rescued.holds();
+        this.gate =
+                new RetentionGate(
+                        broker.log()::image,
+                        new MetadataPropagation(
+                                        broker.self().brokerId(), broker.log(), broker.client())
+                                ::actedOn);
         this.losses = new LossNotes(directory, broker.config().node().nodeId());
         this.compactor = compactions.compactor();
         broker.timer()
@@ -99,7 +107,7 @@ public final class LogMaintenance implements Feature {
                 lookAtSpace();
                 checkpoint();
             }
-            if (retention.take(now) || (look && diskFull)) {
+            if (retention.take(now) || (look && (diskFull || gate.takeRetry()))) {
                 clean();
                 holds.step(true);
             } else if (look) {
@@ -140,7 +148,7 @@ public final class LogMaintenance implements Feature {
         int segments = 0;
         List<TopicPartition> concerned = new ArrayList<>();
         for (Partition partition : hosted.all()) {
-            int dropped = partition.maintenance().clean();
+            int dropped = partition.maintenance().clean(() -> gate.permits(partition.topicId()));
             if (dropped > 0) {
                 segments += dropped;
                 concerned.add(partition.name());
