@@ -65,6 +65,7 @@ final class ReplicaState {
     private volatile PartitionSettings settings;
     private volatile LinkView link = LinkView.Writable.UNLINKED;
     private volatile @Nullable Undeletion undeletion;
+    private volatile @Nullable Runnable changeListener;
     private volatile boolean countedOn;
     private volatile long readableEnd;
     private volatile long stableEnd;
@@ -218,6 +219,20 @@ final class ReplicaState {
         return tickRequest;
     }
 
+    /** See {@link TieredLog#whenChanged}. Any thread. */
+    void whenChanged(Runnable listener) {
+        changeListener = listener;
+    }
+
+    /** Any thread. */
+    void changed() {
+        Runnable listener = changeListener;
+        if (listener != null) {
+            changeListener = null;
+            listener.run();
+        }
+    }
+
     /** The present role. Any thread. */
     Role role() {
         return role;
@@ -227,6 +242,7 @@ final class ReplicaState {
     void become(Role next) {
         Role before = role;
         role = next;
+        changed();
         tickRequest.run();
         wakeFetches(before);
         LOG.debug("{}: {}", name, next);
@@ -304,6 +320,7 @@ final class ReplicaState {
     void stop(ErrorCode error, String message) {
         if (stopped == null) {
             stopped = new Stopped(error, message);
+            changed();
             tickRequest.run();
             if (role instanceof LeaderReplica leader) {
                 leader.refuseWaiting(error, message);
@@ -425,6 +442,7 @@ final class ReplicaState {
 
     void settings(PartitionSettings next) {
         settings = next;
+        changed();
     }
 
     /** Also true while a topic that has changed to {@code flush=os} has records only in memory. */
@@ -538,6 +556,7 @@ final class ReplicaState {
         stableEnd = stable;
         readableEnd = value;
         toldHighWatermark = told;
+        changed();
         // A fetch that follows a producer's acknowledgement must find the mark.
         watchers.mark();
         return true;

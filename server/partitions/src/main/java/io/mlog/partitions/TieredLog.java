@@ -322,6 +322,14 @@ public final class TieredLog {
                 : 0;
     }
 
+    /**
+     * Runs {@code listener} at the next change of the committed offsets, the role, the config or the
+     * missing objects, and when the replica stops. It replaces an earlier listener, and must not block.
+     */
+    public void whenChanged(Runnable listener) {
+        replica.whenChanged(listener);
+    }
+
     public void report(Uploads now) {
         uploads = now;
     }
@@ -371,6 +379,7 @@ public final class TieredLog {
 
     public void missing(@Nullable Missing object) {
         missing = object;
+        replica.changed();
     }
 
     /**

@@ -137,6 +137,17 @@ final class Tenure {
         partition.tiered().rewriting(leaderEpoch, progress != null);
     }
 
+    /** After a plan without a step: whether only a change or an expiry can make a step due. */
+    boolean rests(long nowMs) {
+        TierPolicy policy = partition.tiered().policy();
+        return mayStart(nowMs)
+                && !waiting
+                && !hasProblem()
+                && rewrite == null
+                && !policy.keptLocally()
+                && (!policy.isDisabled() || partition.tiered().remote().isEmpty());
+    }
+
     boolean hasProblem() {
         return !problem.isEmpty();
     }

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -55,6 +56,7 @@ public final class Uploader {
 
     private final Context context;
     private final UploadPace pace;
+    private final UploadCandidates candidates;
     private final Map<TopicIdPartition, Tenure> tenures = new HashMap<>();
     private final ArrayDeque<Tenure> due = new ArrayDeque<>();
     private final LongAdder failedUploads = new LongAdder();
@@ -83,6 +85,7 @@ public final class Uploader {
 
     public Uploader(Context context) {
         this.context = context;
+        this.candidates = new UploadCandidates(context.hosted);
         this.pace = new UploadPace(context.bytesPerSecond, context.random, context.timer.nowMs());
     }
 
@@ -90,12 +93,16 @@ public final class Uploader {
         schedule = uploads;
     }
 
-    /** Looks at every partition, and starts what is due. On the timer's thread. */
+    /** Looks at the {@link UploadCandidates}, and starts what is due. On the timer's thread. */
     public void tick() {
         long nowMs = context.timer.nowMs();
-        tenures.values().removeIf(tenure -> !tenure.isPresent());
+        Set<Partition> visited = candidates.take();
+        for (Partition partition : visited) {
+            tenures.computeIfPresent(
+                    partition.tiered().id(), (_, tenure) -> tenure.isPresent() ? tenure : null);
+        }
         List<Tenure> found = new ArrayList<>();
-        for (Partition partition : context.hosted.all()) {
+        for (Partition partition : visited) {
             int epoch = partition.writer().leaderEpoch();
             // A tenure outlives the use of the store, so that it can abandon its rewrite.
             if (epoch != PartitionWriter.NOT_LEADING
@@ -106,6 +113,9 @@ public final class Uploader {
                                 partition.tiered().id(), id -> new Tenure(partition, epoch, nowMs));
                 if (plan(tenure) != null) {
                     found.add(tenure);
+                    candidates.add(partition);
+                } else if (!tenure.rests(nowMs)) {
+                    candidates.add(partition);
                 }
             }
         }
