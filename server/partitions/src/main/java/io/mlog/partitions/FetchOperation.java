@@ -170,7 +170,7 @@ final class FetchOperation implements WaitingFetch {
                     found.add(part.result());
                 }
                 if (mayBlock) {
-                    found.forEach(FetchOperation::load);
+                    parts.forEach(FetchOperation::load);
                 }
                 answer.accept(found);
             }
@@ -268,7 +268,12 @@ final class FetchOperation implements WaitingFetch {
         }
     }
 
-    private static void load(PartitionFetched found) {
+    /** Skips recent records, for which a look into the page cache would cost four system calls. */
+    private static void load(FetchedPart part) {
+        PartitionFetched found = part.result();
+        if (found.records().sizeBytes() == 0 || part.areRecordsAtHand()) {
+            return;
+        }
         try {
             found.records().load();
         } catch (IOException e) {

@@ -1,18 +1,23 @@
 package io.mlog.partitions;
 
 import static io.mlog.partitions.PartitionFixture.FIRST;
+import static io.mlog.partitions.PartitionFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
 import io.mlog.services.FetchCommand;
+import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.WaitingFetch;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +56,7 @@ class ColdReadTest {
 
     @Test
     void manyPartitionsAreReadByTheCallerOnlyIfTheirRecordsAreRecent() {
-        var tail = FetchCommand.PartitionFetch.ofConsumer(FIRST, 1, 1000, FetchCommand.NO_EPOCH);
+        var tail = PartitionFetch.ofConsumer(FIRST, 1, 1000, FetchCommand.NO_EPOCH);
         var wide = FetchCommand.ofConsumer(0, 1, 1 << 20, Collections.nCopies(200, tail));
         broker.records.fetch(wide, broker.fetched::add);
         assertThat(broker.elsewhere).isEmpty();
@@ -85,6 +90,34 @@ class ColdReadTest {
 
         assertThat(broker.elsewhere).isEmpty();
         assertThat(broker.fetched).hasSize(1);
+    }
+
+    @Test
+    void aColdPartitionDoesNotMakeTheFetchLoadTheNewRecordsOfOthers() throws IOException {
+        Path newest = ROOT.resolve("orders-1/00000000000000000000.log");
+        broker.partition(SECOND).log().updateConfig(LogConfig.DEFAULT);
+        broker.produce(Acks.LEADER, SECOND, "read");
+        broker.fetch(0, 1, SECOND, 0);
+        broker.produce(Acks.LEADER, SECOND, "new");
+        disk.evict(OLDEST);
+        disk.evict(newest);
+        List<PartitionFetch> both =
+                List.of(
+                        PartitionFetch.ofConsumer(FIRST, 0, 1000, FetchCommand.NO_EPOCH),
+                        PartitionFetch.ofConsumer(SECOND, 1, 1000, FetchCommand.NO_EPOCH));
+
+        broker.records.fetch(FetchCommand.ofConsumer(0, 1, 1 << 20, both), broker.fetched::add);
+        broker.elsewhere.removeFirst().run();
+
+        assertThat(broker.fetched.getLast()).allMatch(each -> each.records().sizeBytes() > 0);
+        assertThat(isInMemory(OLDEST)).isTrue();
+        assertThat(isInMemory(newest)).isFalse();
+    }
+
+    private boolean isInMemory(Path path) throws IOException {
+        try (StoreFile file = disk.open(path, FileStore.Open.READ)) {
+            return file.isInMemory(0, 1);
+        }
     }
 
     @Test

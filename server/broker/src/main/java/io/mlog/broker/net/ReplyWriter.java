@@ -116,13 +116,24 @@ final class ReplyWriter {
      */
     void records(RecordsSlice slice) throws IOException {
         bytesOut.add(slice.sizeBytes());
-        if (slice.sizeBytes() <= SMALL_BYTES) {
+        if (isCopied(slice.sizeBytes())) {
             copy(slice);
         } else {
             pass();
             FileChannel file = encrypted ? null : slice.fileChannel();
             write(file == null ? new RecordsStream(slice) : new RecordsRegion(slice, file));
         }
+    }
+
+    /**
+     * A producer's default batch of 16 KiB is copied too while memory is plentiful. With sendfile
+     * it would cost two system calls, and a third if it is still in the append buffer.
+     */
+    private boolean isCopied(int sliceBytes) {
+        return sliceBytes <= SMALL_BYTES
+                || (sliceBytes <= GATHER_BYTES
+                        && writtenBytes < maxUnflushedBytes
+                        && !isShort(memory));
     }
 
     /** Buffers count only once they are flushed, so pipelined requests must not pile up many. */

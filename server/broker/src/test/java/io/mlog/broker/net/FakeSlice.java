@@ -15,6 +15,7 @@ final class FakeSlice implements RecordsSlice {
     private final @Nullable FileChannel file;
     private final boolean broken;
     private final AtomicInteger releases = new AtomicInteger();
+    private final AtomicInteger fileUses = new AtomicInteger();
 
     private FakeSlice(byte[] bytes, @Nullable FileChannel file, boolean broken) {
         this.bytes = bytes;
@@ -47,6 +48,10 @@ final class FakeSlice implements RecordsSlice {
         return releases.get();
     }
 
+    int fileUses() {
+        return fileUses.get();
+    }
+
     boolean fileIsOpen() {
         return file != null && file.isOpen();
     }
@@ -64,6 +69,7 @@ final class FakeSlice implements RecordsSlice {
 
     @Override
     public @Nullable FileChannel fileChannel() {
+        fileUses.incrementAndGet();
         return file;
     }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(Leaks.class)
@@ -165,6 +166,23 @@ class KafkaSessionTest {
             assertThat(inFile.fileIsOpen()).isTrue();
         } finally {
             inFile.closeFile();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16384, 0", "16385, 1"})
+    void aSliceUpToTheDefaultBatchSizeIsSentWithoutItsFile(int size, int fileUses)
+            throws Exception {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        FakeSlice slice = FakeSlice.inMemory(bytes);
+        try (ListenerFixture listener = ListenerFixture.serving();
+                Peer peer = listener.connect()) {
+            listener.services.slice = slice;
+            send(peer, "slice");
+
+            assertThat(peer.readFrame()).endsWith(bytes);
+            assertThat(slice.fileUses()).isEqualTo(fileUses);
         }
     }
 

@@ -71,6 +71,7 @@ final class FetchAnswer {
 
     private FetchMarks.@Nullable Visit visit;
     private byte isolationLevel;
+    private boolean allowsFollower;
     private PartitionFetchRequest.@Nullable Key lastTold;
 
     /** The topic that was allowed last: its partitions mostly follow each other. */
@@ -96,6 +97,7 @@ final class FetchAnswer {
     FetchCommand command(FetchRequestData request, KafkaLimits limits) {
         MetadataImage image = topics.metadata();
         isolationLevel = request.isolationLevel();
+        allowsFollower = PreferredReadReplica.tellsRack(request);
         List<PartitionFetch> wanted = new ArrayList<>();
         switch (plan) {
             case FetchPlan.Whole whole ->
@@ -113,7 +115,7 @@ final class FetchAnswer {
                 request.isolationLevel() == READ_COMMITTED
                         ? Isolation.READ_COMMITTED
                         : Isolation.READ_UNCOMMITTED,
-                PreferredReadReplica.tellsRack(request),
+                allowsFollower,
                 waits ? Math.clamp(request.maxWaitMs(), 0, limits.maxFetchWaitMs()) : 0,
                 Math.clamp(request.minBytes(), 0, mostBytes),
                 Math.clamp(request.maxBytes(), 0, mostBytes),
@@ -189,7 +191,9 @@ final class FetchAnswer {
                 call.deliver(reply);
                 return;
             }
-            nearby.served(fetched);
+            if (allowsFollower) {
+                nearby.served(fetched);
+            }
             for (PartitionFetched each : fetched) {
                 records.countSent(each.partition(), each.records().sizeBytes());
             }

@@ -325,7 +325,12 @@ public final class Segment {
         if (present == null && offset != baseOffset()) {
             return false;
         }
-        int from = present == null ? 0 : present.floor(offset, first()).position();
+        // In a quiet log, the index entry can be so old that its bytes would need a check.
+        BatchBoundary start = boundaries.at(offset);
+        if (start == null) {
+            start = present == null ? first() : present.floor(offset, first());
+        }
+        int from = Math.min(start.position(), to.position());
         int upTo = (int) Math.min(to.position(), (long) from + Math.max(maxBytes, LEAST_BYTES));
         if (needsCheck(from, upTo)) {
             return false;

@@ -294,6 +294,19 @@ class AppendAndReadTest {
     }
 
     @Test
+    void aNewRecordOfAQuietLogIsAtHandForTheReaderThatHasTheOldOnes() throws IOException {
+        try (Disk disk = Disk.with(LogConfig.DEFAULT)) {
+            disk.appendMany(2);
+            disk.log.read(0, 1 << 20, 2, true).release();
+            disk.nowMs.addAndGet(60_000);
+            disk.appendMany(1);
+
+            assertThat(disk.log.isAtHand(2, 1 << 20)).isTrue();
+            assertThat(disk.log.isAtHand(1, 1 << 20)).as("an old record").isFalse();
+        }
+    }
+
+    @Test
     void whatTheSystemHasForgottenIsNotAtHandUntilItIsLoaded() throws IOException {
         try (Disk disk = Disk.small()) {
             disk.appendMany(40);
