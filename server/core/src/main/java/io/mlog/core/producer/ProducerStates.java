@@ -393,7 +393,9 @@ public final class ProducerStates {
      * appends needs this call.
      */
     public void expire(long nowMs) {
-        producers.evictIdle(deletionMs(nowMs) - expirationMs, 0);
+        if (producers.mayBeIdleBefore(nowMs - expirationMs)) {
+            producers.evictIdle(deletionMs(nowMs) - expirationMs, 0);
+        }
         if (size() > MOST_IDLE) {
             producers.evictIdle(nowMs - RETRY_WINDOW_MS, MOST_IDLE);
         }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The producers of one partition, packed into about 22 bytes each, in the order of their last
  * append. Ids and times are stored as differences from those of the first producer, and fields that
  * have their default value are left out. Owned by {@link ProducerStates}.
+ *
+ * <p>A producer that appends repeatedly keeps its place at the end, so its entry is packed again only
+ * when the table is needed for something else.
  */
 final class ProducerTable {
     /** The objects of a table, with one unpacked entry. */
@@ -34,15 +37,26 @@ final class ProducerTable {
     /** The entry that was last found or put: one batch looks its producer up several times. */
     private @Nullable ProducerEntry recent;
 
+    /** The producer of the last packed entry; {@link ProducerEntry#NONE} if that is not known. */
+    private long lastId = ProducerEntry.NONE;
+
+    /** Whether {@link #recent} is newer than its packed form. */
+    private boolean recentChanged;
+
+    /** As of the last change to the order or the number of the entries. */
+    private int size;
+
+    private long heapBytes;
+
     /** No producer without an open transaction has appended before this time. */
     private long oldestMs = Long.MAX_VALUE;
 
     int size() {
-        return packed == null ? 0 : packed.size();
+        return size;
     }
 
     long heapBytes() {
-        return packed == null ? 0 : FIXED_BYTES + packed.heapBytes();
+        return heapBytes;
     }
 
     /** Whether {@link #evictIdle} may find a producer that last appended before that time. */
@@ -55,6 +69,7 @@ final class ProducerTable {
         if (recent != null && recent.producerId == producerId) {
             return recent;
         }
+        packRecent();
         int position = packed == null ? PackedTable.NONE : packed.find(key(producerId));
         if (packed == null || position == PackedTable.NONE) {
             return null;
@@ -65,6 +80,12 @@ final class ProducerTable {
 
     /** Makes this the most recently active producer. */
     void put(ProducerEntry entry) {
+        oldestMs = Math.min(oldestMs, entry.lastAppendMs);
+        if (entry.equals(recent) && entry.producerId == lastId) {
+            recentChanged = true;
+            return;
+        }
+        packRecent();
         if (packed == null) {
             baseId = entry.producerId;
             baseMs = entry.lastAppendMs;
@@ -72,11 +93,27 @@ final class ProducerTable {
         }
         packed.put(key(entry.producerId), pack(entry));
         recent = entry;
-        oldestMs = Math.min(oldestMs, entry.lastAppendMs);
+        lastId = entry.producerId;
+        measure();
+    }
+
+    /** Brings the packed form up to date. The next {@link #put} packs and measures again. */
+    private void packRecent() {
+        if (recentChanged && packed != null && recent != null) {
+            packed.put(key(recent.producerId), pack(recent));
+        }
+        recentChanged = false;
+        lastId = ProducerEntry.NONE;
+    }
+
+    private void measure() {
+        size = packed == null ? 0 : packed.size();
+        heapBytes = packed == null ? 0 : FIXED_BYTES + packed.heapBytes();
     }
 
     /** Shows each entry for the time of the call, the least recently active first. */
     void forEach(Consumer<ProducerEntry> visitor) {
+        packRecent();
         if (packed != null) {
             ProducerEntry entry = blank();
             for (int at = packed.first(); at != PackedTable.NONE; at = packed.next(at)) {
@@ -93,6 +130,7 @@ final class ProducerTable {
         if (packed == null || !mayBeIdleBefore(beforeMs)) {
             return;
         }
+        packRecent();
         ProducerEntry entry = blank();
         oldestMs = Long.MAX_VALUE;
         for (int at = packed.first(); at != PackedTable.NONE; at = packed.next(at)) {
@@ -116,6 +154,7 @@ final class ProducerTable {
         if (packed == null) {
             return;
         }
+        packRecent();
         ProducerEntry entry = blank();
         int at = packed.first();
         while (at != PackedTable.NONE && packed.size() > keep) {
@@ -130,6 +169,7 @@ final class ProducerTable {
     }
 
     void remove(long producerId) {
+        packRecent();
         int position = packed == null ? PackedTable.NONE : packed.find(key(producerId));
         if (packed != null && position != PackedTable.NONE) {
             packed.remove(position);
@@ -144,11 +184,14 @@ final class ProducerTable {
         } else {
             table.trim();
         }
+        measure();
     }
 
     /** A copy that supports only {@link #size} and {@link #forEach}. */
     ProducerTable copyForReading() {
+        packRecent();
         ProducerTable copy = new ProducerTable();
+        copy.size = size;
         copy.packed = packed == null ? null : packed.copyForReading();
         copy.baseId = baseId;
         copy.baseMs = baseMs;

@@ -36,6 +36,24 @@ class ProducerStatesTest {
     }
 
     @Test
+    void consecutiveBatchesAreRememberedAfterAnotherProducerAndInSnapshots() {
+        append(0, 0, 1, 100);
+        append(0, 1, 1, 101);
+        states.appended(PRODUCER + 1, (short) 0, 0, 1, 102, 1000);
+        assertThat(check(0, 1, 1)).isEqualTo(new Duplicate(101, 101));
+
+        append(0, 2, 1, 103);
+        append(0, 3, 1, 104);
+        states.restore(ByteBuffer.wrap(states.snapshot()));
+        assertThat(check(0, 3, 1)).isEqualTo(new Duplicate(104, 104));
+
+        append(0, 4, 1, 105);
+        append(0, 5, 1, 106);
+        states.restore(ByteBuffer.wrap(states.deferredSnapshot().get()));
+        assertThat(check(0, 5, 1)).isEqualTo(new Duplicate(106, 106));
+    }
+
+    @Test
     void aProducerExpiresByTheConfirmedTime() {
         append(0, 0, 1, 100);
         states.expireBy(_ -> 1000 + DAY_MS);
