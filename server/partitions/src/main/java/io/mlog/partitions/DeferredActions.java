@@ -1,22 +1,31 @@
 package io.mlog.partitions;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replies and wake-ups that result from a change under a partition's lock but must not run under
  * it. They are queued while the lock is held and run after its release, in order, by one thread at
  * a time.
  *
- * <p>The number of requests waiting in the partition bounds the queue.
+ * <p>The number of requests waiting in the partition bounds the queue. Guarded by its own
+ * monitor, which is not held while an action runs.
  */
 final class DeferredActions {
-    private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger pending = new AtomicInteger();
+    /** Null while empty, so that the usual check reads no other object. */
+    private volatile @Nullable List<Runnable> queued;
+
+    private boolean draining;
 
     /** Queues an action; the partition's lock is held. */
-    void add(Runnable action) {
-        queue.add(action);
+    synchronized void add(Runnable action) {
+        List<Runnable> actions = queued;
+        if (actions == null) {
+            actions = new ArrayList<>(2);
+            queued = actions;
+        }
+        actions.add(action);
     }
 
     /**
@@ -24,15 +33,25 @@ final class DeferredActions {
      * held.
      */
     void drain() {
-        if (queue.isEmpty() || pending.getAndIncrement() != 0) {
-            return; // the thread that drains sees our increment and continues
+        if (queued == null) {
+            return;
         }
-        int seen = 1;
-        do {
-            for (Runnable action = queue.poll(); action != null; action = queue.poll()) {
-                action.run();
-            }
-            seen = pending.addAndGet(-seen);
-        } while (seen != 0);
+        for (List<Runnable> next = takeUnlessDraining(); next != null; next = take()) {
+            next.forEach(Runnable::run);
+        }
+    }
+
+    private synchronized @Nullable List<Runnable> takeUnlessDraining() {
+        return draining ? null : take();
+    }
+
+    /** The calling thread drains until this returns null. */
+    private synchronized @Nullable List<Runnable> take() {
+        List<Runnable> taken = queued;
+        draining = taken != null;
+        if (draining) {
+            queued = null;
+        }
+        return taken;
     }
 }

@@ -3,16 +3,17 @@ package io.mlog.partitions;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches that wait for news of a partition. Each is called once, after the partition's lock is
  * released, and then removed. Guarded by that lock.
  */
 final class FetchWaiters {
-    private static final Seen NOTHING = new Seen(-1, -1);
-
-    private final Map<AdvanceListener, Seen> waiting = new LinkedHashMap<>();
     private final DeferredActions actions;
+
+    /** Null until a fetch waits, which never happens in most partitions. */
+    private @Nullable Map<AdvanceListener, Seen> waiting;
 
     private record Seen(long logEnd, long highWatermark) {}
 
@@ -22,7 +23,7 @@ final class FetchWaiters {
 
     /** Lets a consumer's fetch wait for any news. */
     void add(AdvanceListener fetch) {
-        waiting.put(fetch, NOTHING);
+        add(fetch, -1, -1);
     }
 
     /**
@@ -30,16 +31,21 @@ final class FetchWaiters {
      * know.
      */
     void add(AdvanceListener fetch, long seenLogEnd, long toldHighWatermark) {
+        if (waiting == null) {
+            waiting = new LinkedHashMap<>();
+        }
         waiting.put(fetch, new Seen(seenLogEnd, toldHighWatermark));
     }
 
     void remove(AdvanceListener fetch) {
-        waiting.remove(fetch);
+        if (waiting != null) {
+            waiting.remove(fetch);
+        }
     }
 
     /** Wakes the fetches that have not seen these offsets. */
     void wake(long logEnd, long highWatermark) {
-        if (waiting.isEmpty()) {
+        if (waiting == null || waiting.isEmpty()) {
             return;
         }
         for (Iterator<Map.Entry<AdvanceListener, Seen>> all = waiting.entrySet().iterator();
@@ -56,7 +62,7 @@ final class FetchWaiters {
 
     /** Wakes all waiting fetches. */
     void wakeAll() {
-        if (!waiting.isEmpty()) {
+        if (waiting != null && !waiting.isEmpty()) {
             waiting.keySet().forEach(woken -> actions.add(woken::advanced));
             waiting.clear();
         }

@@ -41,13 +41,15 @@ final class LeaderReplica implements Role {
     private final ProducerAdmission admission;
     private final ProduceWaiters produces;
     private final FetchWaiters followerFetches;
-    private final HighWatermarkListeners listeners;
 
     /** The present view of the leadership, for threads that cannot wait for the lock. */
     private volatile PartitionView seen;
 
     /** The DeleteRecords requests that wait for the low watermark; null before the first one. */
     private @Nullable ProduceWaiters deletions;
+
+    /** Null until a coordinator listens. */
+    private @Nullable HighWatermarkListeners listeners;
 
     /** Null until a cluster link needs it. */
     private @Nullable LinkedLeader linked;
@@ -67,7 +69,6 @@ final class LeaderReplica implements Role {
                 former != null && former.seen.link().isCopy()
                         ? former.admission
                         : new ProducerAdmission(replica);
-        this.listeners = new HighWatermarkListeners(replica.actions());
         if (former == null) {
             this.produces =
                     new ProduceWaiters(replica, () -> replica.locked(() -> expire(replica)));
@@ -76,7 +77,7 @@ final class LeaderReplica implements Role {
             this.produces = former.produces;
             this.deletions = former.deletions;
             this.followerFetches = former.followerFetches;
-            former.listeners.end();
+            former.endListeners();
         }
         this.leadership =
                 new LeaderState(
@@ -210,11 +211,11 @@ final class LeaderReplica implements Role {
         long before = replica.readableEnd();
         if (replica.publish(known)) {
             long now = replica.readableEnd();
-            if (now != before) {
+            if (listeners != null && now != before) {
                 listeners.moved(now);
             }
             produces.release(now);
-            replica.wakeConsumers();
+            replica.wakeMarkedConsumers();
             wakeFollowers();
         }
     }
@@ -236,12 +237,21 @@ final class LeaderReplica implements Role {
      * @return ends the registration; run it with the lock held
      */
     Runnable listen(LongConsumer listener) {
+        if (listeners == null) {
+            listeners = new HighWatermarkListeners(replica.actions());
+        }
         return listeners.add(listener, replica.highWatermark().value());
+    }
+
+    private void endListeners() {
+        if (listeners != null) {
+            listeners.end();
+        }
     }
 
     /** Nothing more is committed here: refuses the waiting producers, and removes the listeners. */
     void refuseWaiting(ErrorCode error, String message) {
-        listeners.end();
+        endListeners();
         produces.refuse(error, message);
         if (deletions != null) {
             deletions.refuse(error, message);

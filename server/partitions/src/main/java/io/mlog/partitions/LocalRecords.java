@@ -115,24 +115,35 @@ public final class LocalRecords implements RecordService {
     public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
         List<PartitionBatches> parts = command.partitions();
         ProduceOperation operation = new ProduceOperation(parts.size(), done);
+        // In a loop of their own, the lookups wait for memory side by side instead of in turn.
+        @Nullable Partition[] found = new @Nullable Partition[parts.size()];
+        for (int i = 0; i < found.length; i++) {
+            found[i] = partitions.find(parts.get(i).partition());
+        }
+        long arrivalMs = clock.millis();
         WakeUps.after(() -> {
-            for (int i = 0; i < parts.size(); i++) {
-                append(command, parts.get(i), i, operation);
+            for (int i = 0; i < found.length; i++) {
+                append(command, i, found[i], arrivalMs, operation);
             }
         });
     }
 
     private void append(
-            ProduceCommand command, PartitionBatches part, int index, ProduceOperation operation) {
+            ProduceCommand command,
+            int index,
+            @Nullable Partition found,
+            long arrivalMs,
+            ProduceOperation operation) {
+        PartitionBatches part = command.partitions().get(index);
         try (WorkMemory room = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
             InternalTopics.refuse(part.partition().topic(), "records cannot be written to it");
-            Partition partition = hosted(part.partition());
+            Partition partition = found == null ? hosted(part.partition()) : found;
             Optional<AppendOutcome.Refused> refusal = partition.writer().refusal();
             if (refusal.isPresent()) {
                 refuse(refusal.get(), part.partition(), index, operation);
                 return;
             }
-            Optional<BadRecords> bad = check(part, partition, room);
+            Optional<BadRecords> bad = check(part, partition, arrivalMs, room);
             RegistryWrites guard = guardOf(part, command.caller());
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
@@ -248,13 +259,13 @@ public final class LocalRecords implements RecordService {
     }
 
     /** While this broker's clock may be slow, timestamps may also be valid by the later time. */
-    private Optional<BadRecords> check(PartitionBatches part, Partition partition, Room room) {
+    private Optional<BadRecords> check(
+            PartitionBatches part, Partition partition, long nowMs, Room room) {
         PartitionSettings settings = partition.settings();
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
         boolean keyed = settings.topic().compact();
-        Optional<BadRecords> bad =
-                RecordsCheck.produced(part.batches(), limits, keyed, clock.millis(), room);
+        Optional<BadRecords> bad = RecordsCheck.produced(part.batches(), limits, keyed, nowMs, room);
         OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
         return laterMs.isPresent()
                 ? RecordsCheck.produced(part.batches(), limits, keyed, laterMs.getAsLong(), room)

@@ -65,11 +65,10 @@ public final class Partition implements FetchTarget {
                         producers,
                         settings,
                         storedHighWatermark,
-                        context,
-                        () -> context.flusher().schedule(maintenance()));
+                        context);
         this.reader = new ReplicaReader(replica);
         this.writer = new PartitionWriter(replica);
-        this.maintenance = new PartitionMaintenance(replica);
+        this.maintenance = replica.maintenance();
         if (tiered().isReadable(tiered().remote())) {
             log.producerBase().recover();
         }

@@ -47,7 +47,7 @@ final class ReplicaState {
     private final PartitionLog log;
     private final ProducerStates producers;
     private final PartitionContext context;
-    private final Runnable flushRequest;
+    private final PartitionMaintenance maintenance;
     private final RefusalCounters refusals = new RefusalCounters();
     private final AtomicLong lostRecords = new AtomicLong();
     private final Traffic traffic = new Traffic();
@@ -93,7 +93,6 @@ final class ReplicaState {
      * Begins without a leader.
      *
      * @param storedHighWatermark the last recorded one; the log end if that is lower
-     * @param flushRequest requests a flush of this log
      */
     ReplicaState(
             TopicPartition name,
@@ -102,8 +101,7 @@ final class ReplicaState {
             ProducerStates producers,
             PartitionSettings settings,
             long storedHighWatermark,
-            PartitionContext context,
-            Runnable flushRequest) {
+            PartitionContext context) {
         this.name = name;
         this.topicId = topicId;
         this.log = log;
@@ -111,7 +109,7 @@ final class ReplicaState {
         this.producers = producers;
         this.settings = settings;
         this.context = context;
-        this.flushRequest = flushRequest;
+        this.maintenance = new PartitionMaintenance(this);
         log.redateBy(context.deletionClock()::laterMs);
         this.highWatermark =
                 new HighWatermark(
@@ -141,6 +139,10 @@ final class ReplicaState {
 
     TieredLog tiered() {
         return tiered;
+    }
+
+    PartitionMaintenance maintenance() {
+        return maintenance;
     }
 
     ReplicaRepair repair() {
@@ -462,7 +464,7 @@ final class ReplicaState {
 
     /** Requests a flush of the log. Any thread. */
     void flushSoon() {
-        WakeUps.flush(flushRequest);
+        WakeUps.flush(context.flusher(), maintenance);
     }
 
     /** Has the flusher save the log start offset, unless that is durable already. */
@@ -535,7 +537,7 @@ final class ReplicaState {
     }
 
     /**
-     * Publishes the high watermark to readers; call {@link #wakeConsumers} when that changes
+     * Publishes the high watermark to readers; call {@link #wakeMarkedConsumers} when that changes
      * anything.
      *
      * @param known whether it may be sent to others
@@ -571,7 +573,7 @@ final class ReplicaState {
     /** Publishes the high watermark of a replica that does not lead. */
     void publishToConsumers(boolean known) {
         if (publish(known)) {
-            wakeConsumers();
+            wakeMarkedConsumers();
         }
     }
 
@@ -587,12 +589,17 @@ final class ReplicaState {
 
     void wakeConsumers() {
         watchers.mark();
+        wakeMarkedConsumers();
+    }
+
+    /** The same after {@link #publish}, which has marked the partition. */
+    void wakeMarkedConsumers() {
         List<Runnable> wakeUps = watchers.takeWakeUps();
         if (wakeUps.size() > MOST_READERS_AT_ONCE && stopped == null) {
             defer(() ->
                     context.timer()
                             .after(MANY_READERS_DELAY_MS, () -> wakeUps.forEach(Runnable::run)));
-        } else {
+        } else if (!wakeUps.isEmpty()) {
             wakeUps.forEach(actions::add);
         }
         consumers.wakeAll();

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
+import io.mlog.partitions.flush.FlushTarget;
+import io.mlog.partitions.flush.FlushTicket;
+import io.mlog.partitions.flush.Flusher;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.ProduceCommand;
@@ -20,6 +23,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 class WakeUpsTest {
     private final List<String> events = new ArrayList<>();
+
+    private final Flusher flusher = FlushTarget::flush;
+
+    private void flush(String event) {
+        WakeUps.flush(
+                flusher,
+                new FlushTarget() {
+                    @Override
+                    public long flush() {
+                        events.add(event);
+                        return 0;
+                    }
+
+                    @Override
+                    public FlushTicket ticket() {
+                        return new FlushTicket();
+                    }
+                });
+    }
 
     @Test
     void aWaitingFetchGetsAllPartitionsOfAProduceRequestInOneResponse(@TempDir Path root)
@@ -57,7 +79,7 @@ class WakeUpsTest {
     void flushesAreRequestedAfterTheOutermostWorkAndBeforeTheFetches() {
         WakeUps.after(() -> {
             WakeUps.fetch(() -> events.add("fetch"));
-            WakeUps.after(() -> WakeUps.flush(() -> events.add("flush")));
+            WakeUps.after(() -> flush("flush"));
             events.add("work");
         });
 
@@ -68,12 +90,12 @@ class WakeUpsTest {
     void failingWorkLosesNoWakeUpAndPostponesNoLaterOne() {
         assertThatThrownBy(() ->
                         WakeUps.after(() -> {
-                            WakeUps.flush(() -> events.add("postponed"));
+                            flush("postponed");
                             throw new IllegalStateException("planted");
                         }))
                 .hasMessage("planted");
 
-        WakeUps.flush(() -> events.add("later"));
+        flush("later");
 
         assertThat(events).containsExactly("postponed", "later");
     }

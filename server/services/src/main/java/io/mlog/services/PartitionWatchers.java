@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * elements: a fetch without a session joins and leaves thousands of such lists.
  */
 public final class PartitionWatchers {
-    private final List<Runnable> woken = new ArrayList<>();
+    private @Nullable List<Runnable> woken;
     private @Nullable WatchedPartition first;
     private @Nullable WatchedPartition last;
     private volatile long changes;
@@ -26,6 +26,9 @@ public final class PartitionWatchers {
         for (WatchedPartition each = first; each != null; each = each.next) {
             Runnable wake = each.marks.changed(each);
             if (wake != null) {
+                if (woken == null) {
+                    woken = new ArrayList<>(1);
+                }
                 woken.add(wake);
             }
         }
@@ -33,8 +36,11 @@ public final class PartitionWatchers {
 
     /** The wake-ups of the marked fetches, which must run when no lock is held. */
     public synchronized List<Runnable> takeWakeUps() {
-        List<Runnable> taken = woken.isEmpty() ? List.of() : List.copyOf(woken);
-        woken.clear();
+        List<Runnable> taken = woken;
+        if (taken == null) {
+            return List.of();
+        }
+        woken = null;
         return taken;
     }
 

@@ -35,6 +35,7 @@ public final class LeaderState {
     private final IsrLimits limits;
     private final MonotonicClock time;
     private PartitionView view;
+    private boolean enoughReplicas;
     private FollowerProgress[] followers = {};
     private long safeOffset = FollowerProgress.UNSEEN;
     private long joinLogStart;
@@ -92,7 +93,7 @@ public final class LeaderState {
 
     /** Whether records can become committed: the committed ISR has its least size (R2). */
     public boolean enoughReplicas() {
-        return view.isr().size() >= view.minIsr();
+        return enoughReplicas;
     }
 
     /** Whether there is anybody to wait for. */
@@ -268,7 +269,9 @@ public final class LeaderState {
     /** The proposal to send, once. */
     public Optional<IsrProposal> proposal() {
         Optional<IsrProposal> taken = toSend;
-        toSend = Optional.empty();
+        if (taken.isPresent()) { // Storing a reference makes the garbage collector scan this object.
+            toSend = Optional.empty();
+        }
         return taken;
     }
 
@@ -299,6 +302,7 @@ public final class LeaderState {
 
     private void takeIn(PartitionView newer, long now, boolean newPartitionEpoch) {
         view = newer;
+        enoughReplicas = newer.isr().size() >= newer.minIsr();
         FollowerProgress[] next = new FollowerProgress[followersOf(newer)];
         int i = 0;
         for (int replica : newer.replicas()) {

@@ -1,24 +1,35 @@
 package io.mlog.core.replication;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Produce requests that wait for the high watermark to pass their records (Kafka: the produce
  * purgatory), in the order of their end offsets. Owned by the partition's lock; callers pass the
- * time.
+ * time. The list is linked through its elements, so an empty one is a single object.
  *
  * @param <T> a waiting request, returned when its wait is over
  */
 public final class WaitingProduces<T> {
-    private record Waiting<T>(long endOffset, long deadlineMs, T request) {}
-
-    private final ArrayDeque<Waiting<T>> waiting = new ArrayDeque<>(0);
     private final int limit;
+    private @Nullable Waiting<T> first;
+    private @Nullable Waiting<T> last;
+    private int size;
+
+    private static final class Waiting<T> {
+        final long endOffset;
+        final long deadlineMs;
+        final T request;
+        @Nullable Waiting<T> next;
+
+        Waiting(long endOffset, long deadlineMs, T request) {
+            this.endOffset = endOffset;
+            this.deadlineMs = deadlineMs;
+            this.request = request;
+        }
+    }
 
     /** At most {@code limit} requests wait at a time. */
     public WaitingProduces(int limit) {
@@ -27,12 +38,12 @@ public final class WaitingProduces<T> {
 
     /** Number of waiting requests. */
     public int size() {
-        return waiting.size();
+        return size;
     }
 
     /** Whether the limit of waiting requests is reached. */
     public boolean full() {
-        return waiting.size() >= limit;
+        return size >= limit;
     }
 
     /**
@@ -48,42 +59,47 @@ public final class WaitingProduces<T> {
                     "the limit of " + limit + " waiting produce requests is reached");
         }
         Waiting<T> added = new Waiting<>(endOffset, deadlineMs, request);
-        if (waiting.isEmpty() || waiting.getLast().endOffset <= endOffset) {
-            waiting.addLast(added);
-        } else {
-            insert(added); // a duplicate waits for records that were appended earlier
+        Waiting<T> before = last;
+        if (before != null && before.endOffset > endOffset) {
+            before = lastUpTo(endOffset); // a duplicate waits for earlier records
         }
+        added.next = before == null ? first : before.next;
+        link(before, added);
+        if (added.next == null) {
+            last = added;
+        }
+        size++;
     }
 
-    private void insert(Waiting<T> added) {
-        List<Waiting<T>> later = new ArrayList<>();
-        while (!waiting.isEmpty() && waiting.getLast().endOffset > added.endOffset) {
-            later.addFirst(waiting.removeLast());
+    private @Nullable Waiting<T> lastUpTo(long endOffset) {
+        Waiting<T> found = null;
+        for (Waiting<T> at = first; at != null && at.endOffset <= endOffset; at = at.next) {
+            found = at;
         }
-        waiting.addLast(added);
-        waiting.addAll(later);
+        return found;
     }
 
     /** Takes out, in order, the requests whose records are all below {@code highWatermark}. */
     public List<T> release(long highWatermark) {
-        if (waiting.isEmpty() || waiting.getFirst().endOffset > highWatermark) {
+        if (first == null || first.endOffset > highWatermark) {
             return List.of();
         }
-        List<T> released = new ArrayList<>();
-        while (!waiting.isEmpty() && waiting.getFirst().endOffset <= highWatermark) {
-            released.add(waiting.removeFirst().request);
+        List<T> released = new ArrayList<>(1);
+        while (first != null && first.endOffset <= highWatermark) {
+            released.add(remove(null, first));
         }
-        return Collections.unmodifiableList(released);
+        return released;
     }
 
     /** Takes out the requests whose deadline is at or before {@code nowMs}. */
     public List<T> expire(long nowMs) {
         List<T> expired = new ArrayList<>();
-        for (Iterator<Waiting<T>> all = waiting.iterator(); all.hasNext(); ) {
-            Waiting<T> next = all.next();
-            if (next.deadlineMs <= nowMs) {
-                all.remove();
-                expired.add(next.request);
+        Waiting<T> before = null;
+        for (Waiting<T> at = first; at != null; at = at.next) {
+            if (at.deadlineMs <= nowMs) {
+                expired.add(remove(before, at));
+            } else {
+                before = at;
             }
         }
         return expired;
@@ -91,13 +107,33 @@ public final class WaitingProduces<T> {
 
     /** The earliest deadline of the waiting requests, empty when there are none. */
     public OptionalLong nextDeadlineMs() {
-        return waiting.stream().mapToLong(Waiting::deadlineMs).min();
+        long earliest = Long.MAX_VALUE;
+        for (Waiting<T> at = first; at != null; at = at.next) {
+            earliest = Math.min(earliest, at.deadlineMs);
+        }
+        return first == null ? OptionalLong.empty() : OptionalLong.of(earliest);
     }
 
     /** Takes all requests out, for a partition that stops serving. */
     public List<T> drain() {
-        List<T> all = waiting.stream().map(Waiting::request).toList();
-        waiting.clear();
-        return all;
+        return release(Long.MAX_VALUE);
+    }
+
+    private T remove(@Nullable Waiting<T> before, Waiting<T> removed) {
+        link(before, removed.next);
+        if (removed.next == null) {
+            last = before;
+        }
+        size--;
+        return removed.request;
+    }
+
+    /** Makes {@code next} follow {@code before}, or begin the list if that is null. */
+    private void link(@Nullable Waiting<T> before, @Nullable Waiting<T> next) {
+        if (before == null) {
+            first = next;
+        } else {
+            before.next = next;
+        }
     }
 }

@@ -41,6 +41,18 @@ class WaitingProducesTest {
     }
 
     @Test
+    void keepsTheOrderAfterTheLastRequestHasExpired() {
+        waiting.park(10, 2000, "first");
+        waiting.park(40, 1000, "hasty");
+        assertThat(waiting.expire(1000)).containsExactly("hasty");
+        waiting.park(30, 2000, "last");
+        waiting.park(10, 2000, "duplicate");
+
+        assertThat(waiting.drain()).containsExactly("first", "duplicate", "last");
+        assertThat(waiting.nextDeadlineMs()).isEmpty();
+    }
+
+    @Test
     void refusesToParkMoreThanItsLimit() {
         waiting.park(1, 1, "a");
         waiting.park(2, 1, "b");

@@ -214,9 +214,9 @@ final class ProduceAnswer {
                 .setErrorMessage(result.message())
                 .setBaseOffset(result.baseOffset())
                 .setLogAppendTimeMs(result.logAppendTimeMs())
-                .setLogStartOffset(result.logStartOffset())
-                .setRecordErrors(recordErrors(result));
+                .setLogStartOffset(result.logStartOffset());
         if (result.error() != ErrorCode.NONE) {
+            entry.setRecordErrors(recordErrors(result));
             remember(result.partition() + ": " + result.error() + ": " + result.message());
         }
         if (result.error() == ErrorCode.NOT_LEADER) {

@@ -1,6 +1,6 @@
 package io.mlog.partitions.flush;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
  * Whether a target waits for a flush, is being flushed, or both.
@@ -21,36 +21,39 @@ public final class FlushTicket {
     private static final int RUNNING = 2;
     private static final int AGAIN = 3;
 
-    private final AtomicInteger state = new AtomicInteger(IDLE);
+    private static final AtomicIntegerFieldUpdater<FlushTicket> STATE =
+            AtomicIntegerFieldUpdater.newUpdater(FlushTicket.class, "state");
+
+    private volatile int state;
 
     /** Whether the caller must put the target into the queue. */
     boolean want() {
         while (true) {
-            int now = state.get();
+            int now = state;
             if (now == QUEUED || now == AGAIN) {
                 return false;
             }
-            if (state.compareAndSet(now, now == IDLE ? QUEUED : AGAIN)) {
+            if (STATE.compareAndSet(this, now, now == IDLE ? QUEUED : AGAIN)) {
                 return now == IDLE;
             }
         }
     }
 
     void begin() {
-        if (!state.compareAndSet(QUEUED, RUNNING)) {
+        if (!STATE.compareAndSet(this, QUEUED, RUNNING)) {
             throw new IllegalStateException(
-                    "a flush began that was not queued: state " + state.get());
+                    "a flush began that was not queued: state " + state);
         }
     }
 
     /** Whether the target must go back into the queue. */
     boolean end() {
-        if (state.compareAndSet(RUNNING, IDLE)) {
+        if (STATE.compareAndSet(this, RUNNING, IDLE)) {
             return false;
         }
-        if (!state.compareAndSet(AGAIN, QUEUED)) {
+        if (!STATE.compareAndSet(this, AGAIN, QUEUED)) {
             throw new IllegalStateException(
-                    "a flush ended that was not running: state " + state.get());
+                    "a flush ended that was not running: state " + state);
         }
         return true;
     }

@@ -1,5 +1,7 @@
 package io.mlog.partitions.flush;
 
+import java.util.List;
+
 /** Makes appended records durable, off the thread that appended them. */
 public interface Flusher extends AutoCloseable {
     /**
@@ -8,6 +10,11 @@ public interface Flusher extends AutoCloseable {
      * wait, and never flushes on the caller's thread, which may hold the target's lock.
      */
     void schedule(FlushTarget target);
+
+    /** The same for the partitions of one request. The list is used only during the call. */
+    default void scheduleAll(List<FlushTarget> targets) {
+        targets.forEach(this::schedule);
+    }
 
     /** Finishes the requested flushes, then ends; waits for that. */
     @Override

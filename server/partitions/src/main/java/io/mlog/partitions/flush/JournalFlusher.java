@@ -3,9 +3,7 @@ package io.mlog.partitions.flush;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalRound;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Flushes partitions in rounds: one write and one fsync of the journal serve every partition that
@@ -13,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * GroupFlusher}, so a large fsync never delays a round.
  */
 public final class JournalFlusher implements Flusher {
-    private final LinkedBlockingQueue<FlushTarget> queue = new LinkedBlockingQueue<>();
+    private final FlushQueue queue = new FlushQueue();
     private final Journal journal;
     private final FlushMeter meter;
     private final GroupFlusher files;
@@ -51,6 +49,11 @@ public final class JournalFlusher implements Flusher {
         }
     }
 
+    @Override
+    public void scheduleAll(List<FlushTarget> targets) {
+        queue.addWanted(targets);
+    }
+
     private void work() throws InterruptedException {
         for (FlushTarget next = queue.take(); !(next instanceof Stop); next = queue.take()) {
             next.ticket().begin();
@@ -75,7 +78,7 @@ public final class JournalFlusher implements Flusher {
         meter.measure(() -> {
             round.add(first);
             while (round.hasRoom()) {
-                FlushTarget next = poll();
+                FlushTarget next = queue.poll();
                 if (next == null) {
                     break;
                 }
@@ -85,11 +88,6 @@ public final class JournalFlusher implements Flusher {
             round.write();
             return round.commit(this::ended);
         });
-    }
-
-    /** The next target that waits before the end of the queue; null if there is none. */
-    private @Nullable FlushTarget poll() {
-        return queue.peek() instanceof Stop ? null : queue.poll();
     }
 
     private void ended(FlushTarget target) {

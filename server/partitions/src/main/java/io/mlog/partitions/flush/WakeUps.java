@@ -1,7 +1,10 @@
 package io.mlog.partitions.flush;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Postpones the wake-ups that one request causes until all of its partitions are handled. Otherwise
@@ -13,9 +16,12 @@ import java.util.Queue;
 public final class WakeUps {
     private static final ThreadLocal<WakeUps> OF_THREAD = ThreadLocal.withInitial(WakeUps::new);
 
-    private final Queue<Runnable> flushes = new ArrayDeque<>();
+    private final List<FlushTarget> flushes = new ArrayList<>();
     private final Queue<Runnable> fetches = new ArrayDeque<>();
     private boolean postponing;
+
+    /** The flusher of all {@link #flushes}; null while there are none. */
+    private @Nullable Flusher flusher;
 
     private WakeUps() {}
 
@@ -35,33 +41,43 @@ public final class WakeUps {
         } finally {
             own.postponing = false;
             // Flushes come first, so that the disk works while the responses are built.
-            runAll(own.flushes);
-            runAll(own.fetches);
+            own.scheduleFlushes();
+            own.runFetches();
         }
     }
 
     /** Requests a flush, at once unless this thread is inside {@link #after}. */
-    public static void flush(Runnable request) {
+    public static void flush(Flusher flusher, FlushTarget target) {
         WakeUps own = OF_THREAD.get();
-        own.runOrPostpone(request, own.flushes);
+        // One thread can serve several brokers in the same process.
+        if (own.postponing && (own.flusher == null || flusher.equals(own.flusher))) {
+            own.flusher = flusher;
+            own.flushes.add(target);
+        } else {
+            flusher.schedule(target);
+        }
     }
 
     /** Continues a waiting fetch, at once unless this thread is inside {@link #after}. */
     public static void fetch(Runnable attempt) {
         WakeUps own = OF_THREAD.get();
-        own.runOrPostpone(attempt, own.fetches);
-    }
-
-    private void runOrPostpone(Runnable wakeUp, Queue<Runnable> queue) {
-        if (postponing) {
-            queue.add(wakeUp);
+        if (own.postponing) {
+            own.fetches.add(attempt);
         } else {
-            wakeUp.run();
+            attempt.run();
         }
     }
 
-    private static void runAll(Queue<Runnable> queue) {
-        for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
+    private void scheduleFlushes() {
+        if (flusher != null) {
+            flusher.scheduleAll(flushes);
+            flusher = null;
+            flushes.clear();
+        }
+    }
+
+    private void runFetches() {
+        for (Runnable next = fetches.poll(); next != null; next = fetches.poll()) {
             next.run();
         }
     }
