@@ -28,6 +28,9 @@ final class SegmentWriteback {
             return 0;
         }
         try {
+            if (toEnd) {
+                var _ = active.file().tryWriteBuffered(); // The flush reports a failure.
+            }
             int from = active.flushedPosition();
             int end = active.end().position();
             int to = toEnd ? end : (end - RECENT_BYTES) & -FileStore.BLOCK_BYTES;
