@@ -14,6 +14,7 @@ import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.compaction.CompactionPace;
 import io.mlog.storage.compaction.CompactionReport;
 import io.mlog.storage.compaction.CompactionRun;
+import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,6 +44,10 @@ public final class KeyedDisk implements AutoCloseable {
 
     public static KeyedDisk small() throws IOException {
         return new KeyedDisk(Disk.small());
+    }
+
+    public static KeyedDisk with(LogConfig config) throws IOException {
+        return new KeyedDisk(Disk.with(config));
     }
 
     /** Appends one batch; an entry {@code k=v}, or {@code k} for a tombstone. */

@@ -33,6 +33,8 @@ final class SegmentRewrite {
     private final CompactionMemory memory;
     private final CompactionMeter meter;
     private final CompactedBatches written;
+    private final OutputWriteback writeback;
+    private int segments;
     private long earliestHorizonMs = CleanerOffset.NO_TOMBSTONES;
     private boolean changed;
 
@@ -53,6 +55,7 @@ final class SegmentRewrite {
         this.memory = memory;
         this.meter = meter;
         this.written = new CompactedBatches(target, memory, meter, range.nowMs());
+        this.writeback = new OutputWriteback(target);
     }
 
     /** Writes the records of a segment that are kept. */
@@ -62,9 +65,11 @@ final class SegmentRewrite {
                     UncleanableException,
                     CompactionStoppedException {
         BatchReader reader = new BatchReader(segment, segment.first(), memory);
+        segments++;
         while (reader.next()) {
             meter.read(reader.batch().limit());
             take(segment, reader);
+            writeback.advance(changed || segments > 1);
         }
     }
 
