@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,10 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectory.class);
     public static final String LOCK = ".lock";
+
+    // With more logs than this, the index files of active segments lag by up to so many bytes.
+    private static final int MANY_LOGS = 500;
+    private static final int INDEX_LAG_BYTES = 128 << 10;
 
     private final FileStore store;
     private final Path root;
@@ -135,7 +140,7 @@ public final class DataDirectory implements AutoCloseable {
 
         @Override
         public void writeRecoveryPoints() throws IOException {
-            checkpoints.logs().forEach(PartitionLog::persistIndexes);
+            persistIndexes(checkpoints.logs(), checkpoints.logCount());
             checkpoints.writeRecoveryPoints();
         }
 
@@ -493,9 +498,7 @@ public final class DataDirectory implements AutoCloseable {
      * called each second and never on the way to an acknowledgement.
      */
     public void writeCheckpoints(Map<TopicPartition, Long> highWatermarks) throws IOException {
-        for (PartitionLog log : checkpoints.logs()) {
-            log.persistIndexes();
-        }
+        persistIndexes(checkpoints.logs(), checkpoints.logCount());
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
         synced.renew();
@@ -503,9 +506,18 @@ public final class DataDirectory implements AutoCloseable {
 
     /** As {@link #writeCheckpoints}, but visits only these logs. The others keep their entries. */
     public void writeCheckpointsOf(Map<PartitionLog, Long> highWatermarks) throws IOException {
-        highWatermarks.keySet().forEach(PartitionLog::persistIndexes);
+        persistIndexes(highWatermarks.keySet(), checkpoints.logCount());
         checkpoints.writeOnly(highWatermarks);
         synced.renew();
+    }
+
+    /**
+     * With many logs, each gets few index entries between two checkpoints, and writing them would
+     * cost more than the rest of the checkpoint. A start after a crash rebuilds what is missing.
+     */
+    private static void persistIndexes(Collection<PartitionLog> logs, int openLogs) {
+        int lagBytes = openLogs > MANY_LOGS ? INDEX_LAG_BYTES : 0;
+        logs.forEach(log -> log.persistIndexes(lagBytes));
     }
 
     /** Writes how far logs were compacted, so that the next start need not begin anew. */

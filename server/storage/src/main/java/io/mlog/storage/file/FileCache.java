@@ -107,6 +107,11 @@ public final class FileCache implements FileStore {
     }
 
     @Override
+    public void deleteGradually(Path file) throws IOException {
+        files.unlink(file, () -> store.deleteGradually(file));
+    }
+
+    @Override
     public boolean exists(Path path) {
         return store.exists(path);
     }

@@ -108,6 +108,14 @@ public interface FileStore {
     /** Deletes a file or an empty directory; does nothing when it is missing. */
     void delete(Path path) throws IOException;
 
+    /**
+     * As {@link #delete}, but may free a large file in steps with pauses, for up to some seconds.
+     * The file must not be open or mapped, because a reader would see it shrink.
+     */
+    default void deleteGradually(Path file) throws IOException {
+        delete(file);
+    }
+
     /** Makes the names in a directory durable. */
     void syncDirectory(Path directory) throws IOException;
 

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operating system's files. The only state is the locks of this process.
+ * The operating system's files. The only state is the locks of this process, and the pace of
+ * deletions.
  *
  * <p>What a start does for each of thousands of logs goes through {@code java.io}: it has a
  * fraction of the Java code of channels and streams, which a young JVM must interpret and compile.
@@ -47,6 +48,8 @@ public final class RealFileStore implements FileStore {
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.CREATE_NEW);
+
+    private final RealFileShrinker shrinker = new RealFileShrinker();
 
     @Override
     public StoreFile open(Path file, Open how) throws IOException {
@@ -126,6 +129,11 @@ public final class RealFileStore implements FileStore {
     @Override
     public void delete(Path path) throws IOException {
         Files.deleteIfExists(path);
+    }
+
+    @Override
+    public void deleteGradually(Path file) throws IOException {
+        shrinker.delete(this, file);
     }
 
     @Override

@@ -53,6 +53,15 @@ final class DroppedSegments {
 
     /** Closes and unlinks segments that no reader holds; true when none is left waiting. */
     boolean reap() {
+        return reap(false);
+    }
+
+    /** As {@link #reap}, for a background thread, which pauses while it frees large files. */
+    void reapGradually() {
+        reap(true);
+    }
+
+    private boolean reap(boolean gradually) {
         List<Dropped> closed = new ArrayList<>();
         boolean empty;
         synchronized (waiting) {
@@ -69,15 +78,19 @@ final class DroppedSegments {
             Path renamed = next.renamed();
             if (renamed != null) {
                 beforeUnlink.run();
-                unlink(renamed);
+                unlink(renamed, gradually);
             }
         }
         return empty;
     }
 
-    private void unlink(Path file) {
+    private void unlink(Path file, boolean gradually) {
         try {
-            context.store().delete(file);
+            if (gradually) {
+                context.store().deleteGradually(file);
+            } else {
+                context.store().delete(file);
+            }
         } catch (IOException e) {
             LOGGER.warn("cannot delete {}: {}", file, e.getMessage());
         }

@@ -177,7 +177,7 @@ final class LogCompactor implements CompactedLog {
 
     @Override
     public void reap() {
-        log.dropped().reap();
+        log.dropped().reapGradually();
     }
 
     CompactionBacklog dirtiness(CompactionConfig config, long nowMs, long lastStableOffset) {

@@ -647,9 +647,12 @@ public final class PartitionLog {
 
     // ---- upkeep
 
-    /** Unlinks the dropped segments that no reader holds, and the kept ones that were replaced. */
+    /**
+     * Unlinks the dropped segments that no reader holds, and the kept ones that were replaced. May
+     * pause for some seconds while it frees large files.
+     */
     public void reapDeleted() {
-        log.dropped().reap();
+        log.dropped().reapGradually();
         log.held().deleteAbandoned();
         kept.deleteReplaced();
     }
@@ -731,11 +734,16 @@ public final class PartitionLog {
      * logged.
      */
     public void persistIndexes() {
+        persistIndexes(0);
+    }
+
+    /** As {@link #persistIndexes()}, but the entries of the last flushed bytes may wait. */
+    public void persistIndexes(int lagBytes) {
         try {
             flush.exclusively(() -> {
                 if (log.health().offlineReason().isEmpty()) {
                     for (Segment segment : log.segments().list()) {
-                        segment.persistIndex();
+                        segment.persistIndex(lagBytes);
                     }
                 }
             });

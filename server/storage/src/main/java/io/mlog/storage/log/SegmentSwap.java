@@ -112,7 +112,7 @@ final class SegmentSwap {
 
     private static void persistIndex(Segment compacted) {
         try {
-            compacted.persistIndex();
+            compacted.persistIndex(0);
         } catch (IOException e) {
             LOGGER.warn(
                     "cannot save the index of {}; it will be rebuilt: {}",

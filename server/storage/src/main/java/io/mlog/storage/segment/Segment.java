@@ -448,11 +448,15 @@ public final class Segment {
         retired = yes;
     }
 
-    /** Writes the index entries that are not yet in files, if they are due. */
-    public void persistIndex() throws IOException {
+    /**
+     * Writes the index entries that are not yet in files, if they are due.
+     *
+     * @param lagBytes flushed bytes at the end of an active segment whose entries may wait
+     */
+    public void persistIndex(int lagBytes) throws IOException {
         SegmentIndex present = index;
         if (present != null && !retired) {
-            present.persist(flushedPosition);
+            present.persist(flushedPosition, lagBytes);
         }
         if (!retired) {
             transactions.persist();

@@ -299,22 +299,25 @@ public final class SegmentIndex {
     /**
      * Writes new entries to the files; durable only for a closed segment. A few entries after the
      * flushed position are left for later, because a start reads that part of the segment anyway.
+     *
+     * @param lagBytes so many bytes before the flushed position may be left for later too
      */
-    void persist(int flushedPosition) throws IOException {
+    void persist(int flushedPosition, int lagBytes) throws IOException {
         synchronized (persistLock) {
             int known = count;
             BatchBoundary end = sealedEnd;
             boolean writeEnd = end != null && !endPersisted;
             boolean due =
                     known - persisted >= DEFERRED_ENTRIES
-                            || (known > persisted && entries.position(persisted) < flushedPosition);
+                            || (known > persisted
+                                    && entries.position(persisted) < flushedPosition - lagBytes);
             if (!due && !writeEnd && !stale) {
                 return;
             }
             if (persisted == 0) {
                 deleteFiles();
             }
-            if (known == 0 && !writeEnd) {
+            if ((known == 0 || (lagBytes > 0 && !due)) && !writeEnd) {
                 return;
             }
             try (StoreFile index = openForPersist(files.index());

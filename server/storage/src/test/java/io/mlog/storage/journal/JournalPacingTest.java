@@ -10,6 +10,7 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,6 +114,36 @@ class JournalPacingTest {
             assertThat(journaled.journal().writtenBytes()).isGreaterThan(16L << 20);
             journaled.disk.stop(Crash.POWER);
             assertThat(journaled.disk.directory.hadCorruptJournal()).isFalse();
+        }
+    }
+
+    @Test
+    void withManyLogsAFewIndexEntriesWaitAndAreRebuiltAfterACrash() throws IOException {
+        try (JournaledDisk journaled = journaled(64 << 20)) {
+            Disk disk = journaled.disk;
+            Path index = new SegmentFiles(Disk.LOG_DIR, 0).index();
+            logsWithAnEntry(journaled, 500);
+            disk.appendMany(100);
+            disk.log.flush();
+
+            disk.checkpoint();
+            assertThat(disk.store.exists(index)).isFalse();
+
+            for (int i = 0; i < 14; i++) {
+                disk.append(VALUE);
+            }
+            disk.log.flush();
+            disk.checkpoint();
+            long written = disk.sizeOf(index);
+            assertThat(written).isPositive();
+
+            disk.appendMany(100);
+            disk.log.flush();
+            disk.checkpoint();
+            assertThat(disk.sizeOf(index)).isEqualTo(written);
+
+            disk.crash(Crash.PROCESS);
+            assertThat(disk.readFrom(200)).isEqualTo(Disk.expected(200, 214));
         }
     }
 
