@@ -233,10 +233,14 @@ public final class ProducerBudget {
         if (image == groupedBy) {
             return;
         }
+        boolean grouped = groupedBy != null;
         groupedBy = image;
+        // New leaders and ISRs must not make an event loop visit every partition.
+        if (!shares.follow(image) && grouped) {
+            return;
+        }
         Map<Set<Integer>, ReplicaSet> before = Map.copyOf(sets);
         sets.clear();
-        shares.follow(image);
         for (Account account : accounts) {
             account.set =
                     sets.computeIfAbsent(

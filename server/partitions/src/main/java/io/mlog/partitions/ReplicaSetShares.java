@@ -3,12 +3,14 @@ package io.mlog.partitions;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicChange;
+import io.mlog.core.metadata.image.TopicImage;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Divides a limit that applies to each broker among the <i>replica sets</i>: the groups of
@@ -30,10 +32,33 @@ final class ReplicaSetShares {
         follow(image);
     }
 
-    /** Counts the partitions that have changed since the last image. */
-    void follow(MetadataImage image) {
-        TopicChange.between(counted, image).forEach(change -> change.countPartitions(this::count));
+    /**
+     * Counts the partitions that have changed since the last image.
+     *
+     * @return whether a partition was added, removed or reassigned
+     */
+    boolean follow(MetadataImage image) {
+        List<TopicChange> changes =
+                TopicChange.between(counted, image).stream()
+                        .filter(ReplicaSetShares::changesReplicas)
+                        .toList();
+        changes.forEach(change -> change.countPartitions(this::count));
         counted = image;
+        return !changes.isEmpty();
+    }
+
+    private static boolean changesReplicas(TopicChange change) {
+        TopicImage before = change.before();
+        TopicImage after = change.after();
+        return before == null
+                || after == null
+                || before.partitions().size() != after.partitions().size()
+                || IntStream.range(0, after.partitions().size())
+                        .anyMatch(i -> !replicas(before, i).equals(replicas(after, i)));
+    }
+
+    private static List<Integer> replicas(TopicImage topic, int partition) {
+        return topic.partitions().get(partition).replicas();
     }
 
     private void count(PartitionImage partition, int sign) {

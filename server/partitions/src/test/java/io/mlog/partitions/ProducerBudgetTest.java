@@ -188,6 +188,16 @@ class ProducerBudgetTest {
     }
 
     @Test
+    void onlyAChangeOfReplicasMakesTheBudgetVisitItsPartitions() {
+        ReplicaSetShares shares = new ReplicaSetShares(withReplicas(List.of(List.of(1, 2))));
+
+        assertThat(shares.follow(withReplicas(List.of(List.of(1, 2))))).isFalse();
+        assertThat(shares.follow(withReplicas(List.of(List.of(1, 3))))).isTrue();
+        assertThat(shares.follow(withReplicas(List.of(List.of(1, 3), List.of(1))))).isTrue();
+        assertThat(shares.follow(MetadataImage.EMPTY)).isTrue();
+    }
+
+    @Test
     void theReplicaSetsOfABrokerShareAtMostItsWholeLimit() {
         Random random = new Random(1);
         ReplicaSetShares followed = new ReplicaSetShares(MetadataImage.EMPTY);
