@@ -8,4 +8,12 @@ public interface FollowerListener {
      * held, on a thread that must not be blocked; maybe more often than needed.
      */
     void fetchable(FetchTarget partition);
+
+    /**
+     * Runs a truncation, which waits for several fsyncs, on a thread that does not fetch. It may be
+     * dropped when the broker stops. Called with no lock held.
+     */
+    default void truncate(Runnable truncation) {
+        truncation.run();
+    }
 }

@@ -38,7 +38,10 @@ final class FollowerReplica implements Role {
     private boolean cutting;
     private boolean paused;
 
-    /** A {@link RemoteRestart} is in progress. Unlike a pause, no timer ends it. */
+    /**
+     * A {@link RemoteRestart} or a truncation is in progress, or waits for its thread. Unlike a
+     * pause, no timer ends it.
+     */
     private boolean restarting;
 
     /** Nothing is fetched until the corrupt log is replaced, or a repair was attempted. */
@@ -240,6 +243,14 @@ final class FollowerReplica implements Role {
             return null;
         }
         FollowerTruncation cut = cutFor(data);
+        // The answer's records are valid only in this call. And only the fetcher's own pauses stop
+        // a truncation that removes nothing from being repeated at once.
+        if (cut != null && cut.rest() == null && cut.offset() < replica.log().logEndOffset()) {
+            restarting = true;
+            replica.defer(
+                    () -> replica.context().followers().truncate(() -> restart(Optional.of(cut))));
+            return null;
+        }
         if (cut != null) {
             cutting = true;
         } else if (data.error() == ErrorCode.NONE) {

@@ -58,6 +58,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +91,7 @@ final class Node implements AutoCloseable {
     /** Whether a shortened retention can be undone. */
     boolean holds;
 
+    Executor truncations = Runnable::run;
     int fetchable;
     long boot;
     Durability durability = Durability.GROUP;
@@ -155,7 +157,17 @@ final class Node implements AutoCloseable {
                                 time,
                                 new IsrLimits(100, 3000),
                                 (name, topicId, proposal) -> proposals.add(proposal),
-                                followed -> fetchable++,
+                                new FollowerListener() {
+                                    @Override
+                                    public void fetchable(FetchTarget followed) {
+                                        fetchable++;
+                                    }
+
+                                    @Override
+                                    public void truncate(Runnable truncation) {
+                                        truncations.execute(truncation);
+                                    }
+                                },
                                 (question, epoch) -> {
                                     questions.add(new CompletableFuture<>());
                                     return questions.getLast();

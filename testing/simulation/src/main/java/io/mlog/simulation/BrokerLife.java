@@ -157,6 +157,7 @@ final class BrokerLife {
         this.fetchers =
                 new ReplicaFetchers(
                         leader -> new ReplicaLine(machine.id(), lifetime, leader, machines),
+                        truncation -> lifetime.after(1, truncation),
                         new FollowerContext(
                                 new ReplicaIdentity(self.brokerId(), self.bootEpoch()),
                                 FetcherLimits.forLagTime(settings.isrLimits().lagTimeMs()),

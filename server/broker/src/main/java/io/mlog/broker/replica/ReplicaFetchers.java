@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaFetchers implements FollowerListener, AutoCloseable {
     private final ReplicaTransport transport;
+    private final Executor truncations;
     private final FollowerContext context;
 
     /**
@@ -37,8 +39,14 @@ public final class ReplicaFetchers implements FollowerListener, AutoCloseable {
     private volatile boolean closed;
     private final Queue<FetchTarget> homeless = new ConcurrentLinkedQueue<>();
 
-    /** Begins with no leader known. */
-    public ReplicaFetchers(ReplicaTransport transport, FollowerContext context) {
+    /**
+     * Begins with no leader known.
+     *
+     * @param truncations may block on the disk; gets one task for each partition and leader epoch
+     */
+    public ReplicaFetchers(
+            ReplicaTransport transport, Executor truncations, FollowerContext context) {
+        this.truncations = truncations;
         this.transport = transport;
         this.context = context;
     }
@@ -57,6 +65,15 @@ public final class ReplicaFetchers implements FollowerListener, AutoCloseable {
         if (fetcher != null) {
             fetcher.fetchable(partition);
         }
+    }
+
+    @Override
+    public void truncate(Runnable truncation) {
+        truncations.execute(() -> {
+            if (!closed) {
+                truncation.run();
+            }
+        });
     }
 
     /**

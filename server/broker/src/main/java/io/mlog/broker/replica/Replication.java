@@ -14,7 +14,9 @@ import io.mlog.protocol.Frame;
 import io.mlog.services.Feature;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.services.ReplicaService;
+import io.mlog.services.Workers.OnFailure;
 import java.security.SecureRandom;
+import java.util.concurrent.ExecutorService;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,9 +27,13 @@ public final class Replication implements Feature {
     /** How much longer than a request's wait time a leader may take to answer. */
     private static final long GRACE_MS = 3_000;
 
+    /** Concurrent truncations share the writes of the checkpoint files. */
+    private static final int TRUNCATION_THREADS = 4;
+
     private final ReplicationThrottle throttle =
             new ReplicationThrottle(ReplicationThrottle.UNLIMITED, System::nanoTime);
     private final ReplicationStats stats = new ReplicationStats();
+    private final ExecutorService truncations;
     private final ReplicaFetchers fetchers;
     private final ReplicaSessions sessions;
 
@@ -47,9 +53,14 @@ public final class Replication implements Feature {
                         .within(broker.memory().buffers().peerShareBytes());
         // The leader may have accepted a batch under a higher max-frame-bytes than this broker's.
         Lane lane = Lane.kafka("replication", "mlog-replica", Frame.LENGTH_CEILING - 1);
+        truncations =
+                broker.workers()
+                        .limitedByCallers(
+                                "mlog-truncate-", TRUNCATION_THREADS, OnFailure.STOP_BROKER);
         fetchers =
                 new ReplicaFetchers(
                         KafkaReplicaLink.transport(client, lane, GRACE_MS),
+                        truncations,
                         new FollowerContext(
                                 new ReplicaIdentity(self.brokerId(), self.bootEpoch()),
                                 limits,
@@ -113,5 +124,6 @@ public final class Replication implements Feature {
     @Override
     public void close() {
         fetchers.close();
+        truncations.shutdown();
     }
 }

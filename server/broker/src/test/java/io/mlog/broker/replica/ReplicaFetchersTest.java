@@ -27,6 +27,7 @@ final class ReplicaFetchersTest {
     private final ReplicaFetchers fetchers =
             new ReplicaFetchers(
                     this::link,
+                    Runnable::run,
                     new FollowerContext(
                             new ReplicaIdentity(3, 1),
                             FetcherLimits.DEFAULTS,

@@ -168,6 +168,7 @@ final class TestBroker implements AutoCloseable {
         return new ReplicaFetchers(
                 KafkaReplicaLink.transport(
                         client, Lane.kafka("replication", "test-replica-" + id, 100 << 20), 3000),
+                Runnable::run,
                 new FollowerContext(
                         new ReplicaIdentity(id, bootEpoch()),
                         new FetcherLimits(
