@@ -3,6 +3,7 @@ package io.mlog.storage;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.DiskSpace;
 import io.mlog.storage.file.FileStore;
@@ -26,11 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +57,8 @@ public final class DataDirectory implements AutoCloseable {
     private final DirectoryMetadata metadata;
     private final PartitionDirectories directories;
     private final Checkpoints checkpoints;
+    private final DeferredLogs deferredLogs;
+    private final DeferredRecovery deferred;
     private final Journal journal;
     private final JournalReplay replay;
     private final SyncedMark synced;
@@ -73,12 +78,15 @@ public final class DataDirectory implements AutoCloseable {
     private volatile Predicate<TopicId> holds = _ -> false;
     private DirectoryMetadata.Identity identity;
 
+    /** Whether this process has created a log without files. Guarded by this. */
+    private boolean defersFiles;
+
     /** Of the root when it was opened, until they are read ahead; guarded by this. */
     private List<Path> children;
 
     private @Nullable CompletableFuture<Map<Path, FoundPartition>> ahead; // guarded by this
 
-    /** A log that waits for its readers; {@code directory} is null if its files are kept. */
+    /** A log that waits for its readers; {@code directory} is null if no files are to go. */
     private record DeletedLog(PartitionLog log, @Nullable Path directory) {}
 
     private DataDirectory(
@@ -97,7 +105,7 @@ public final class DataDirectory implements AutoCloseable {
         this.directories = new PartitionDirectories(store, root);
         metadata.repair(lost);
         this.children = store.list(root);
-        boolean fresh = !directories.any(children);
+        boolean fresh = !directories.any(children) && !store.exists(root.resolve(DeferredLogs.FILE));
         this.identity = metadata.identity(random, !fresh);
         boolean wasSynced = metadata.wasSynced();
         this.previousBootEpoch = metadata.lastBootEpoch();
@@ -108,16 +116,27 @@ public final class DataDirectory implements AutoCloseable {
         this.synced = new SyncedMark(store, root, bootEpoch);
         JournalDirectory journalFiles = new JournalDirectory(store, root);
         this.journal = new Journal(journalFiles, new JournalOwner(random));
-        this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints);
-        this.opener = new LogOpener(checkpoints, journal, replay, stoppedCleanly, wasSynced);
+        this.deferredLogs = new DeferredLogs(store, root);
+        this.deferred = new DeferredRecovery(store, root, deferredLogs, directories);
+        this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints, deferred);
+        this.opener =
+                new LogOpener(checkpoints, journal, replay, deferred, stoppedCleanly, wasSynced);
         this.kept = new KeptDirectories(store, root, directories, children);
         this.transitions =
                 new KeptTransitions(
-                        store, directories, kept, checkpoints, journal, replay, this::retire);
+                        store,
+                        directories,
+                        kept,
+                        checkpoints,
+                        journal,
+                        replay,
+                        deferred,
+                        this::retire);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);
+        boolean knowsDeferredLogs = deferred.start(checkpoints);
         if (identity.hasJournal()) {
-            replay.run();
+            replay.run(knowsDeferredLogs);
         } else {
             journalFiles.delete(); // A crash may have interrupted its creation or its removal.
         }
@@ -133,7 +152,7 @@ public final class DataDirectory implements AutoCloseable {
         @Override
         public void needsReplay(boolean yes) throws IOException {
             synchronized (DataDirectory.this) {
-                identity = identity.withJournal(yes);
+                identity = identity.withJournal(yes, defersFiles);
                 metadata.save(identity);
             }
         }
@@ -142,6 +161,7 @@ public final class DataDirectory implements AutoCloseable {
         public void writeRecoveryPoints() throws IOException {
             persistIndexes(checkpoints.logs(), checkpoints.logCount());
             checkpoints.writeRecoveryPoints();
+            deferredLogs.saveChanges();
         }
 
         @Override
@@ -250,9 +270,9 @@ public final class DataDirectory implements AutoCloseable {
         return root;
     }
 
-    /** Whether partitions have a directory here, without reading any. */
+    /** Whether partitions are here, with or without a directory. Reads none of them. */
     public boolean holdsPartitions() throws IOException {
-        return directories.countInUse() > 0;
+        return !deferredLogs.names().isEmpty() || directories.countInUse() > 0;
     }
 
     /** The partitions that have a directory here. */
@@ -267,8 +287,36 @@ public final class DataDirectory implements AutoCloseable {
             read = ahead;
             ahead = null;
         }
-        return directories.found(
-                checkpoints::partitionIn, read == null ? Map.of() : read.join(), readers);
+        List<FoundPartition> found =
+                directories.found(
+                        checkpoints::partitionIn, read == null ? Map.of() : read.join(), readers);
+        // A directory that the start could not complete must not be replaced by a new log.
+        Set<PartitionName> known =
+                found.stream().map(FoundPartition::name).collect(Collectors.toSet());
+        deferredLogs.names().stream()
+                .filter(name -> !known.contains(name) && needsOpening(name))
+                .forEach(name -> found.add(deferred.partition(name)));
+        return found;
+    }
+
+    private boolean needsOpening(PartitionName listed) {
+        return deferred.hasDirectory(listed) || replay.createsFiles(listed);
+    }
+
+    /**
+     * The empty partitions that never got files, which are not {@link #found}. The caller creates
+     * each again, keeps it, or calls {@link #forget}.
+     */
+    public List<FoundPartition> withoutFiles() {
+        return deferredLogs.names().stream()
+                .filter(name -> !needsOpening(name))
+                .map(deferred::partition)
+                .toList();
+    }
+
+    /** Deletes a partition that is {@link #withoutFiles}. */
+    public void forget(FoundPartition empty) {
+        deferredLogs.remove(empty.name());
     }
 
     /**
@@ -284,6 +332,10 @@ public final class DataDirectory implements AutoCloseable {
     /** Renames a directory that nobody knows, so that it is neither used nor lost. */
     public Path setAside(FoundPartition unknown) throws IOException {
         replay.abandon(unknown);
+        if (deferredLogs.contains(unknown.name())) {
+            deferred.makeDurable(unknown.name());
+            deferredLogs.withdraw(unknown.name());
+        }
         return directories.setAside(unknown.directory());
     }
 
@@ -305,6 +357,7 @@ public final class DataDirectory implements AutoCloseable {
                         .map(each -> new LogOpener.Found(each, context(each.partition())))
                         .toList();
         List<OpenedLog> opened = opener.open(found, executor, progress);
+        deferredLogs.saveChanges();
         checkpoints.replaceLostPoints();
         if (opened.stream().allMatch(OpenedLog.Ready.class::isInstance)) {
             synced.finished();
@@ -315,7 +368,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Tries again to open a log that {@link #openLogs} could not open. */
     public OpenedLog openAgain(LogToOpen wanted) {
-        return opener.openAgain(new LogOpener.Found(wanted, context(wanted.partition())));
+        OpenedLog opened =
+                opener.openAgain(new LogOpener.Found(wanted, context(wanted.partition())));
+        deferredLogs.saveChanges();
+        return opened;
     }
 
     /**
@@ -341,9 +397,13 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private LogContext context(FoundPartition partition) {
+        return context(partition, store);
+    }
+
+    private LogContext context(FoundPartition partition, FileStore files) {
         TopicId topicId = partition.topicId();
         return new LogContext(
-                store,
+                files,
                 partition.directory(),
                 partition.topicPartition(),
                 topicId,
@@ -409,8 +469,26 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Creates empty logs durably, in parallel on {@code threads}, and waits for all results. */
     public void createLogs(List<NewLog> wanted, Executor threads) {
-        new LogCreator(directories, checkpoints, journal, synced, opener, this::context)
+        new LogCreator(
+                        store,
+                        directories,
+                        checkpoints,
+                        journal,
+                        synced,
+                        opener,
+                        deferredLogs,
+                        this::beginDeferring,
+                        this::context)
                 .create(wanted, threads);
+    }
+
+    private synchronized void beginDeferring() throws IOException {
+        defersFiles = true;
+        DirectoryMetadata.Identity next = identity.withJournal(identity.hasJournal(), true);
+        if (!next.equals(identity)) {
+            metadata.save(next);
+            identity = next;
+        }
     }
 
     /** Renames a log's directory out of the way, durably, and deletes it as readers let it go. */
@@ -428,7 +506,11 @@ public final class DataDirectory implements AutoCloseable {
         checkpoints.remove(log);
         changes.reporter(log.topicPartition()).run();
         log.retire();
-        Path renamed = DescriptorWait.call(rename);
+        PartitionName name = new PartitionName(log.topicPartition(), log.topicId());
+        deferredLogs.close(name);
+        boolean absent = deferredLogs.contains(name) && !deferred.hasDirectory(name);
+        Path renamed = absent ? null : DescriptorWait.call(rename);
+        deferred.deleted(name, log.logEndOffset() > 0);
         log.deleted();
         synchronized (deleted) {
             deleted.add(new DeletedLog(log, renamed));
@@ -501,6 +583,7 @@ public final class DataDirectory implements AutoCloseable {
         persistIndexes(checkpoints.logs(), checkpoints.logCount());
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
+        deferredLogs.saveChanges();
         synced.renew();
     }
 
@@ -508,6 +591,7 @@ public final class DataDirectory implements AutoCloseable {
     public void writeCheckpointsOf(Map<PartitionLog, Long> highWatermarks) throws IOException {
         persistIndexes(highWatermarks.keySet(), checkpoints.logCount());
         checkpoints.writeOnly(highWatermarks);
+        deferredLogs.saveChanges();
         synced.renew();
     }
 
@@ -572,14 +656,20 @@ public final class DataDirectory implements AutoCloseable {
         }
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
+        deferredLogs.saveChanges();
         if (clean && journal.remove()) {
             synced.delete();
             // A log that was not opened since a crash still has its outdated recovery point.
-            if (stoppedCleanly || checkpoints.logCount() >= directories.countInUse()) {
+            if (stoppedCleanly || areAllDirectoriesOpen()) {
                 metadata.markCleanStop(bootEpoch);
             }
         }
         close();
+    }
+
+    private boolean areAllDirectoriesOpen() throws IOException {
+        return checkpoints.logs().stream().filter(log -> store.exists(log.directory())).count()
+                >= directories.countInUse();
     }
 
     /** Lets go of all files and the lock; without {@link #closeCleanly} the next start recovers. */

@@ -2,6 +2,7 @@ package io.mlog.storage;
 
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
+import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.SyncedMark;
@@ -47,6 +48,12 @@ public final class DirectoryMetadata {
     /** The format while a journal exists. Releases that cannot replay it reject this format. */
     public static final int JOURNAL_FORMAT = 2;
 
+    /**
+     * As {@link #JOURNAL_FORMAT}, if the journal may have records of logs without files. Release
+     * 0.3.0 would skip these records and delete the journal.
+     */
+    public static final int DEFERRING_FORMAT = 3;
+
     private final FileStore store;
     private final Path root;
 
@@ -64,11 +71,12 @@ public final class DirectoryMetadata {
     public record Identity(int format, String directoryId, String clusterId, String nodeId) {
         /** Whether a start must replay the journal. */
         public boolean hasJournal() {
-            return format == JOURNAL_FORMAT;
+            return format != FORMAT;
         }
 
-        Identity withJournal(boolean yes) {
-            return new Identity(yes ? JOURNAL_FORMAT : FORMAT, directoryId, clusterId, nodeId);
+        Identity withJournal(boolean yes, boolean defersFiles) {
+            int journalFormat = defersFiles ? DEFERRING_FORMAT : JOURNAL_FORMAT;
+            return new Identity(yes ? journalFormat : FORMAT, directoryId, clusterId, nodeId);
         }
 
         Optional<DirectoryIdentity> claimed() {
@@ -126,7 +134,8 @@ public final class DirectoryMetadata {
                         new Identity(FORMAT, was.directoryId(), was.clusterId(), was.nodeId())
                                 .withJournal(
                                         store.exists(
-                                                new JournalDirectory(store, root).stateFile())));
+                                                new JournalDirectory(store, root).stateFile()),
+                                    store.exists(root.resolve(DeferredLogs.FILE))));
             }
             return known.isPresent();
         }
@@ -227,7 +236,7 @@ public final class DirectoryMetadata {
         ByteBuffer body = CheckedFile.read(store, file, FileKind.IDENTITY);
         try {
             int format = body.getInt();
-            if (format != FORMAT && format != JOURNAL_FORMAT) {
+            if (format < FORMAT || format > DEFERRING_FORMAT) {
                 throw new IOException(
                         "data directory "
                                 + root
@@ -235,8 +244,8 @@ public final class DirectoryMetadata {
                                 + format
                                 + ", but this version of mlog supports formats "
                                 + FORMAT
-                                + " and "
-                                + JOURNAL_FORMAT
+                                + " to "
+                                + DEFERRING_FORMAT
                                 + ": use the version of mlog that wrote it");
             }
             return new Identity(format, take(body), take(body), take(body));

@@ -48,10 +48,12 @@ final class JournalReplay {
     private final Journal journal;
     private final PartitionDirectories directories;
     private final Checkpoints checkpoints;
+    private final DeferredRecovery deferred;
 
     // Filled by run, before other threads use this object.
     private final Map<PartitionName, Target> targets = new LinkedHashMap<>();
     private boolean corrupt;
+    private boolean lacksDeferredLogs;
 
     /** The directories of all partitions; null until a partition is not where its name says. */
     private @Nullable Map<PartitionName, Path> found;
@@ -63,6 +65,10 @@ final class JournalReplay {
 
         final @Nullable LogPosition recoveryPoint;
         final Set<Long> writtenSegments = new TreeSet<>();
+
+        /** Whether the journal has the log from its beginning, and its files may be missing. */
+        final boolean createsFiles;
+
         long lastRound;
         long endOffset;
 
@@ -75,7 +81,8 @@ final class JournalReplay {
         @Nullable StoreFile segment;
         long segmentBase = -1;
 
-        Target(@Nullable Path directory, @Nullable RecoveryPoint point) {
+        Target(@Nullable Path directory, @Nullable RecoveryPoint point, boolean createsFiles) {
+            this.createsFiles = createsFiles;
             this.directory = directory;
             this.recoveryPoint = point == null ? null : point.durable();
         }
@@ -85,21 +92,25 @@ final class JournalReplay {
             JournalDirectory files,
             Journal journal,
             PartitionDirectories directories,
-            Checkpoints checkpoints) {
+            Checkpoints checkpoints,
+            DeferredRecovery deferred) {
         this.store = files.store();
         this.files = files;
         this.journal = journal;
         this.directories = directories;
         this.checkpoints = checkpoints;
+        this.deferred = deferred;
     }
 
     /**
      * Replays the journal and hands it over to {@link Journal}. A partition that cannot be written
      * does not affect the others.
      *
+     * @param knowsDeferredLogs false if their list is corrupt
      * @throws IOException if the journal cannot be read
      */
-    synchronized void run() throws IOException {
+    synchronized void run(boolean knowsDeferredLogs) throws IOException {
+        lacksDeferredLogs = !knowsDeferredLogs;
         try {
             if (store.isDirectory(files.path())) {
                 CheckedFile.completeReplace(store, files.stateFile(), FileKind.JOURNAL_STATE);
@@ -178,7 +189,7 @@ final class JournalReplay {
     private void apply(JournalEntry entry) throws IOException {
         Target target = targets.get(entry.name());
         if (target == null) {
-            target = new Target(locate(entry.name()), checkpoints.recoveryPoint(entry.name()));
+            target = target(entry);
             targets.put(entry.name(), target);
         }
         target.lastRound = entry.roundAddress();
@@ -195,6 +206,16 @@ final class JournalReplay {
         }
     }
 
+    private Target target(JournalEntry first) throws IOException {
+        PartitionName name = first.name();
+        boolean fromBeginning = first.segmentBase() == 0 && first.position() == 0;
+        boolean createsFiles = fromBeginning && deferred.list().contains(name);
+        Path directory = createsFiles ? deferred.list().directory(name) : locate(name);
+        // The journal may have the only copy of these records, so it is kept for the operator.
+        corrupt |= lacksDeferredLogs && fromBeginning && directory == null;
+        return new Target(directory, checkpoints.recoveryPoint(name), createsFiles);
+    }
+
     /** Whether the entry is in the part of the log that is known to be on disk. */
     private static boolean isBefore(JournalEntry entry, @Nullable LogPosition point) {
         return point != null && entry.endOffset() <= point.offset();
@@ -203,6 +224,9 @@ final class JournalReplay {
     private void write(JournalEntry entry, Target target, Path directory) throws IOException {
         if (target.segmentBase != entry.segmentBase()) {
             closeSegment(target);
+            if (target.createsFiles && entry.segmentBase() == 0) {
+                deferred.createFirstSegment(entry.name());
+            }
             Path path = new SegmentFiles(directory, entry.segmentBase()).log();
             try {
                 target.segment = store.openCached(path, FileStore.Open.WRITE);
@@ -325,6 +349,12 @@ final class JournalReplay {
     synchronized long endOffset(PartitionName name) {
         Target target = targets.get(name);
         return target == null ? 0 : target.endOffset;
+    }
+
+    /** Whether the partition has records here, even if its files could not be created yet. */
+    synchronized boolean createsFiles(PartitionName name) {
+        Target target = targets.get(name);
+        return target != null && target.createsFiles && target.pending;
     }
 
     /** Whether entries of unknown partitions were lost. */

@@ -44,6 +44,7 @@ public final class KeptTransitions {
     private final Checkpoints checkpoints;
     private final Journal journal;
     private final JournalReplay replay;
+    private final DeferredRecovery deferred;
     private final Consumer<PartitionLog> retire;
 
     /** The closed logs that are neither kept nor deleted yet. */
@@ -59,6 +60,7 @@ public final class KeptTransitions {
             Checkpoints checkpoints,
             Journal journal,
             JournalReplay replay,
+            DeferredRecovery deferred,
             Consumer<PartitionLog> retire) {
         this.store = store;
         this.directories = directories;
@@ -66,6 +68,7 @@ public final class KeptTransitions {
         this.checkpoints = checkpoints;
         this.journal = journal;
         this.replay = replay;
+        this.deferred = deferred;
         this.retire = retire;
     }
 
@@ -90,6 +93,7 @@ public final class KeptTransitions {
         checkpoints.closed(log);
         unfinished.add(partition.name());
         retire.accept(log);
+        deferred.list().close(partition.name());
         LogPosition durable = point == null ? null : point.durable();
         boolean sound = !log.isDamaged() && log.flushedOffset() >= highWatermark;
         return new Closed(
@@ -116,13 +120,16 @@ public final class KeptTransitions {
                         checkpoints.savedHighWatermark(partition.name()),
                         KeptState.NOT_EXACT,
                         false),
-                false);
+                deferred.list().contains(partition.name())
+                        && !deferred.hasDirectory(partition.name())
+                        && replay.endOffset(partition.name()) == 0);
     }
 
     /** Makes a closed log a kept directory, durably. */
     public void keep(Closed log) throws IOException {
         FoundPartition partition = log.partition();
         DescriptorWait.run(() -> {
+            settleDeferred(log);
             if (store.exists(partition.directory())) {
                 replay.makeDurable(partition);
                 // An interrupted attempt, or an unfinished return, has left the better state.
@@ -136,6 +143,26 @@ public final class KeptTransitions {
         finished(partition.name());
     }
 
+    /** Gives a log with deferred files a directory, which no replay creates again afterwards. */
+    private void settleDeferred(Closed log) throws IOException {
+        PartitionName name = log.partition().name();
+        if (deferred.list().contains(name)) {
+            if (log.neverUsed() && !deferred.hasDirectory(name)) {
+                // A directory without segments shows that this replica had no records.
+                directories.create(log.partition().directory());
+                directories.fill(log.partition().directory(), name, false);
+            } else {
+                replay.makeDurable(log.partition());
+                deferred.makeDurable(name);
+            }
+        }
+        if (log.neverUsed() && !journal.hasEntries(name)) {
+            deferred.list().remove(name);
+        } else {
+            deferred.list().withdraw(name);
+        }
+    }
+
     /** Deletes a closed log, durably. */
     public void delete(Closed log) throws IOException {
         FoundPartition partition = log.partition();
@@ -145,6 +172,7 @@ public final class KeptTransitions {
             }
             directories.syncRoot();
         });
+        deferred.deleted(partition.name(), !log.neverUsed());
         replay.forget(partition.name());
         finished(partition.name());
     }
@@ -196,6 +224,8 @@ public final class KeptTransitions {
         return DescriptorWait.call(() -> {
             Path directory = kept.path(KeptDirectories.idOf(name));
             journal.discard(name);
+            deferred.list().withdraw(name);
+            deferred.list().revealSimilar(name);
             replay.forget(name);
             expect(List.of(name));
             if (KeptState.read(store, directory).isAssembled()) {

@@ -1,26 +1,36 @@
 package io.mlog.storage;
 
+import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.DescriptorWait;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.file.SyncedMark;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.segment.LogContext;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
- * Creates logs durably, many at a time. A log costs three fsyncs: its segment, its {@code
- * partition.metadata} and its directory. The logs run these in parallel, so that the file system
- * can combine them, and share one fsync of the data directory. Any thread that may block.
+ * Creates logs durably, many at a time. The logs with deferred files share one write of {@link
+ * DeferredLogs}. Any other log costs three fsyncs: its segment, its {@code partition.metadata} and
+ * its directory. The logs run these in parallel, so that the file system can combine them, and
+ * share one fsync of the data directory. Any thread that may block.
+ *
+ * @param beforeDeferring keeps releases that cannot create files from using the journal
  */
 record LogCreator(
+        FileStore store,
         PartitionDirectories directories,
         Checkpoints checkpoints,
         Journal journal,
         SyncedMark synced,
         LogOpener opener,
-        Function<FoundPartition, LogContext> contexts) {
+        DeferredLogs deferred,
+        DescriptorWait.Action<IOException> beforeDeferring,
+        BiFunction<FoundPartition, FileStore, LogContext> contexts) {
     /** Fewer logs are not worth starting threads. */
     private static final int MIN_PARALLEL = 16;
 
@@ -31,6 +41,27 @@ record LogCreator(
     /** Gives each log its result. A log that fails does not affect the others. */
     void create(List<NewLog> logs, Executor threads) {
         logs.forEach(this::begin);
+        createDeferred(logs.stream().filter(log -> log.deferred != null).toList());
+        createWithFiles(logs.stream().filter(log -> log.deferred == null).toList(), threads);
+    }
+
+    private void createDeferred(List<NewLog> logs) {
+        if (logs.isEmpty()) {
+            return;
+        }
+        List<PartitionName> names = logs.stream().map(log -> log.name).toList();
+        try {
+            DescriptorWait.run(() -> {
+                beforeDeferring.run();
+                deferred.saveAdded(names);
+            });
+            logs.forEach(log -> attempt(log, this::open));
+        } catch (IOException e) {
+            logs.forEach(log -> undo(log, e));
+        }
+    }
+
+    private void createWithFiles(List<NewLog> logs, Executor threads) {
         InParallel.map(
                 logs,
                 log -> attempt(log, this::writeFiles),
@@ -48,6 +79,7 @@ record LogCreator(
 
     private void begin(NewLog log) {
         try {
+            DescriptorWait.run(() -> deferred.revealSimilar(log.name));
             log.directory = DescriptorWait.call(() -> directories.place(log.name));
             if (log.plainNameOnly && !DirectoryNames.isPlain(log.directory(), log.name)) {
                 throw new IOException(
@@ -65,6 +97,13 @@ record LogCreator(
         // An earlier replica of the same partition may have left entries and checkpoints.
         journal.discard(log.name);
         checkpoints.discard(log.name);
+        if (log.mayDefer && !log.takesOver && DirectoryNames.isPlain(log.directory(), log.name)) {
+            log.deferred = deferred.add(log.name, new SegmentFiles(log.directory(), 0).log());
+            if (log.deferred != null) {
+                return;
+            }
+        }
+        deferred.withdraw(log.name);
         synced.withdraw();
         directories.create(log.directory());
     }
@@ -76,8 +115,12 @@ record LogCreator(
     private void open(NewLog log) throws IOException {
         FoundPartition partition =
                 new FoundPartition(log.name.topicPartition(), log.name.topicId(), log.directory());
-        log.created = opener.openNew(contexts.apply(partition), log);
-        synced.finished();
+        if (log.deferred != null) {
+            log.created = opener.openDeferred(contexts.apply(partition, log.deferred), log);
+        } else {
+            log.created = opener.openNew(contexts.apply(partition, store), log);
+            synced.finished();
+        }
     }
 
     private NewLog attempt(NewLog log, Step step) {
@@ -96,6 +139,10 @@ record LogCreator(
      */
     private void undo(NewLog log, IOException why) {
         log.failure = why;
+        if (log.deferred != null) {
+            deferred.remove(log.name);
+            return;
+        }
         try {
             directories.undoCreation(log.directory(), log.takesOver);
         } catch (IOException e) {

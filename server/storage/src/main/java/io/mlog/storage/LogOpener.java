@@ -41,6 +41,7 @@ final class LogOpener {
     private final Checkpoints checkpoints;
     private final Journal journal;
     private final JournalReplay replay;
+    private final DeferredRecovery deferred;
     private final boolean stoppedCleanly;
     private final boolean wasSynced;
     private final Map<PartitionName, Long> truncated = new ConcurrentHashMap<>();
@@ -55,11 +56,13 @@ final class LogOpener {
             Checkpoints checkpoints,
             Journal journal,
             JournalReplay replay,
+            DeferredRecovery deferred,
             boolean stoppedCleanly,
             boolean wasSynced) {
         this.checkpoints = checkpoints;
         this.journal = journal;
         this.replay = replay;
+        this.deferred = deferred;
         this.stoppedCleanly = stoppedCleanly;
         this.wasSynced = wasSynced;
     }
@@ -106,6 +109,10 @@ final class LogOpener {
                             .formatted(partition.topicPartition()));
         }
         replay.require(partition.name());
+        boolean wasDeferred = deferred.list().contains(partition.name());
+        if (wasDeferred) {
+            deferred.makeDurable(partition.name());
+        }
         RecoveryPoint point = checkpoints.recoveryPoint(partition.name());
         LogConfig config = found.wanted.config();
         LogRecovery.Recovered recovered =
@@ -116,8 +123,10 @@ final class LogOpener {
                                 stoppedCleanly,
                                 replay.endOffset(partition.name()))
                         .run();
-        boolean durable = synced && point != null && recovered.isUnchangedSince(point);
+        boolean durable =
+                synced && !wasDeferred && point != null && recovered.isUnchangedSince(point);
         PartitionLog log = log(config, found.wanted.producers(), recovered, durable);
+        deferred.list().remove(partition.name());
         if (recovered.files().contains(partition.directory().resolve(KeptState.FILE))) {
             finishReturn(found.context.store(), log, partition.name());
         }
@@ -174,6 +183,11 @@ final class LogOpener {
                 log.producers,
                 new LogRecovery(context, log.config, null, false, 0).run(),
                 !log.takesOver);
+    }
+
+    /** Opens a new log that has no files yet. */
+    PartitionLog openDeferred(LogContext context, NewLog log) throws IOException {
+        return log(log.config, log.producers, LogRecovery.empty(context));
     }
 
     private PartitionLog log(

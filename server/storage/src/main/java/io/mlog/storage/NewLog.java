@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.storage.file.DeferredFiles;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
@@ -19,6 +20,10 @@ public final class NewLog {
     boolean takesOver;
 
     boolean plainNameOnly;
+    boolean mayDefer;
+
+    /** Null if the log gets its files at once. */
+    @Nullable DeferredFiles deferred;
 
     /** Chosen once, because the other logs of a batch create and delete directories. */
     @Nullable Path directory;
@@ -38,6 +43,11 @@ public final class NewLog {
      */
     public void requirePlainName() {
         plainNameOnly = true;
+    }
+
+    /** Lets the log get its files when it needs them. The replay of 0.3.0 cannot create them. */
+    public void deferFiles() {
+        mayDefer = true;
     }
 
     Path directory() {

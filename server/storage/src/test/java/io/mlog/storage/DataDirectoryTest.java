@@ -142,7 +142,7 @@ class DataDirectoryTest {
         assertThatThrownBy(() -> openAt(2))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(
-                        "has format 7, but this version of mlog supports formats 1 and 2");
+                        "has format 7, but this version of mlog supports formats 1 to 3");
         assertThat(store.lock(ROOT.resolve(".lock"))).isNotNull();
     }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -79,6 +81,10 @@ class ConsumerGroupsTest {
 
         assertThat(broker.threadNames()).noneMatch(name -> name.startsWith("group-"));
         assertThat(folder.resolve("data/__consumer_offsets-0")).doesNotExist();
+        try (Admin admin = KafkaClients.admin(broker.address())) {
+            assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get())
+                    .doesNotContain("__consumer_offsets");
+        }
     }
 
     private void produce() throws Exception {

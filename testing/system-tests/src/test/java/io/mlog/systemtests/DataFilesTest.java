@@ -39,6 +39,7 @@ class DataFilesTest {
             Ran inUse = verify(data);
             assertThat(inUse.exit()).isEqualTo(1);
             assertThat(inUse.err()).contains("while a broker uses it", "process ");
+            broker.awaitSegmentsWritten();
             awaitEveryKindOfFile(data);
             broker.kill9();
             assertThat(verify(data).exit()).as("after the first kill").isZero();

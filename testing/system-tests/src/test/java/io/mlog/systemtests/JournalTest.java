@@ -80,7 +80,7 @@ class JournalTest {
                             mlog("dump", "--output", "json", data.resolve("identity").toString())
                                     .ok()
                                     .out())
-                    .contains("\"format\":2");
+                    .contains("\"format\":3");
 
             broker.inJvm().start();
             assertThat(KafkaClients.readAll(broker.address(), TOPIC)).hasSize(produced);

@@ -36,6 +36,7 @@ class OddDirectoriesTest {
             speaker.write(broker.address(), LONGEST, text);
             topic("delete", broker, LONGEST);
             speaker.write(broker.address(), LONGEST, text);
+            broker.awaitSegmentsWritten();
             broker.kill9();
             copy(data.resolve("orders-0"), data.resolve("orders-0.bak"));
             Files.delete(data.resolve("identity"));

@@ -62,6 +62,7 @@ class PartitionLimitsTest {
             for (int round = 0; round < records - 1; round++) {
                 write(broker, partitions, round);
             }
+            broker.awaitSegmentsWritten();
             broker.kill9();
             try (Stream<Path> files = Files.walk(folder)) {
                 assertThat(files.filter(file -> file.toString().endsWith(".log")).count())

@@ -209,7 +209,7 @@ class UpgradeTest {
                             LIMIT, broker.program(EarlierBuild.of(commit).bin("server")).launch());
 
             assertThat(refused.exit()).isNotZero();
-            assertThat(refused.err()).contains("format 2");
+            assertThat(refused.err()).contains("format 3");
             broker.ownProgram();
             broker.start();
             assertThat(KafkaClients.readAll(broker.address(), "orders")).isNotEmpty();

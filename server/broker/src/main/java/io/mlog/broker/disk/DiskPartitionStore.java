@@ -145,12 +145,29 @@ public final class DiskPartitionStore implements PartitionStore {
                             configs.computeIfAbsent(topic.id(), id -> logConfig(settings(topic))),
                             new ReplayedProducers(producers, context.clock())));
         }
+        directory.withoutFiles().forEach(empty -> reviewEmpty(image, empty));
         List<OpenedLog> opened = directory.openLogs(wanted, recovery, progress);
         for (int i = 0; i < opened.size(); i++) {
             keep(opened.get(i), states.get(i));
         }
         deleteMoved(image);
         return suspects(image);
+    }
+
+    /** A replica without files is created again when it is opened, if it still belongs here. */
+    private void reviewEmpty(MetadataImage image, FoundPartition empty) {
+        TopicPartition name = empty.topicPartition();
+        boolean mine =
+                image.topic(name.topic()).filter(it -> it.id().equals(empty.topicId())).isPresent()
+                        && image.partition(name)
+                                .filter(it -> it.replicas().contains(context.self().brokerId()))
+                                .isPresent();
+        if (DeletedReplicas.wasDeleted(image, empty)
+                && !directory.kept().has(DeletedReplicas.idOf(empty))) {
+            deleted.add(image, directory.keptTransitions().closed(empty));
+        } else if (!mine) {
+            directory.forget(empty);
+        }
     }
 
     /** Metadata that has overruled this broker's is no evidence that a replica was reassigned. */
@@ -337,6 +354,9 @@ public final class DiskPartitionStore implements PartitionStore {
         }
         if (metadataVersion < MetadataLevel.SAFEGUARDS) {
             missing.forEach(NewLog::requirePlainName);
+        }
+        if (metadataVersion >= MetadataLevel.DEFERRED_FILES) {
+            missing.forEach(NewLog::deferFiles);
         }
         directory.createLogs(missing, creation);
         return opened;

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a broker hosts follows the metadata. */
@@ -55,6 +56,7 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
     void whatMovedToOthersIsDeletedAndADeletedTopicToo() throws IOException {
         create("orders", ORDERS_ID, List.of(List.of(1, 2)));
         create("logs", new TopicId(9, 9), List.of(List.of(1)));
+        createFiles();
         submit(
                 new MetadataCommand.ReassignPartitions(
                         List.of(new MetadataCommand.Reassignment(ORDERS, List.of(2)))));
@@ -257,6 +259,39 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
         assertThat(reconciler.suspects().join()).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource(Crash.class)
+    void anEmptyReplicaWithoutFilesIsNoSuspect(Crash crash) throws IOException {
+        create("orders", ORDERS_ID, List.of(List.of(1, 2)));
+        directory.writeCheckpoints(Map.of(ORDERS, 0L));
+        register(1, 11);
+        restart(crash, 11);
+
+        assertThat(reconciler.suspects().join()).isEmpty();
+        assertThat(hosted(ORDERS).log().logEndOffset()).isZero();
+        assertThat(directory.found()).isEmpty();
+    }
+
+    @Test
+    void replicasWithoutFilesAreKeptOrForgottenAfterChangesWhileTheBrokerWasDown()
+            throws IOException {
+        create("orders", ORDERS_ID, List.of(List.of(1, 2)));
+        create("logs", new TopicId(9, 9), List.of(List.of(1)));
+        submit(
+                new MetadataCommand.ReassignPartitions(
+                        List.of(new MetadataCommand.Reassignment(ORDERS, List.of(2)))));
+        submit(new MetadataCommand.DeleteTopic("logs", TopicId.ZERO));
+        register(1, 11);
+        restart(Crash.POWER, 11);
+
+        assertThat(directory.holdsPartitions()).isFalse();
+        assertThat(directory.kept().hasWhole(new TopicIdPartition(new TopicId(9, 9), 0))).isTrue();
+    }
+
+    private void createFiles() {
+        hosted.all().forEach(each -> each.log().restartAt(0));
+    }
+
     @Test
     void aReplicaWhoseDirectoryIsGoneIsASuspect() throws IOException {
         create("orders", ORDERS_ID, List.of(List.of(1, 2)));
@@ -278,6 +313,7 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
         keepNothing();
         create("orders", ORDERS_ID, List.of(List.of(1, 2)));
         create("logs", new TopicId(9, 9), List.of(List.of(1)));
+        createFiles();
         submit(
                 new MetadataCommand.ReassignPartitions(
                         List.of(new MetadataCommand.Reassignment(ORDERS, List.of(2)))));

@@ -82,6 +82,7 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
 
         assertThat(hosted.all()).isEmpty();
         assertThat(directory.found()).isEmpty();
+        assertThat(directory.withoutFiles()).isEmpty();
     }
 
     @Test
@@ -92,7 +93,8 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
         publish(new MetadataCommand.DeleteTopic("large", LARGE_ID));
 
         assertThat(hosted.all()).hasSize(MANY);
-        assertThat(directory.found())
+        assertThat(directory.found()).isEmpty();
+        assertThat(directory.withoutFiles())
                 .hasSize(MANY)
                 .allMatch(each -> each.topicId().equals(ORDERS_ID));
     }
@@ -105,6 +107,7 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
         publish(new MetadataCommand.DeleteTopic("large", LARGE_ID));
 
         assertThat(directory.found()).isEmpty();
+        assertThat(directory.withoutFiles()).isEmpty();
     }
 
     @Test
@@ -122,7 +125,7 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
 
     @Test
     void logsThatCannotBeCreatedAreTriedAgainOnlyOnRequest() {
-        disk.faults().failForces(file -> file.toString().endsWith(".log"));
+        disk.faults().failForces(file -> file.toString().endsWith("deferred-logs.tmp"));
         createLarge();
         reconciler.openAgain();
         assertThat(hosted.unopened()).hasSize(MANY);

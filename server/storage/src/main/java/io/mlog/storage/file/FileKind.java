@@ -19,7 +19,8 @@ public enum FileKind {
     REMOTE_FOOTER(15),
     CLUSTER_BACKUP(16),
     REMOTE_CLAIM(20),
-    KEPT_STATE(21);
+    KEPT_STATE(21),
+    DEFERRED_LOGS(22);
 
     private final short id;
 

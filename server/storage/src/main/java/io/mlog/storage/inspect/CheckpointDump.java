@@ -8,6 +8,7 @@ import io.mlog.storage.KeptState;
 import io.mlog.storage.RecoveryPointsFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
@@ -77,6 +78,7 @@ final class CheckpointDump {
             case REMOTE_FOOTER -> "remote footer";
             case CLUSTER_BACKUP -> "cluster backup";
             case KEPT_STATE -> "kept state";
+            case DEFERRED_LOGS -> "deferred logs";
         };
     }
 
@@ -99,6 +101,9 @@ final class CheckpointDump {
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
             case JOURNAL_STATE -> journalState(JournalState.read(store, file));
             case KEPT_STATE -> keptState(KeptState.decode(body));
+            case DEFERRED_LOGS ->
+                    DeferredLogs.decode(body)
+                            .forEach(name -> sink.accept(partition("partition", name)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.mlog.storage.RecoveryPointsFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.HeldLockException;
@@ -93,15 +94,17 @@ public final class DirectoryCheck {
             }
             boolean hasJournal = checkIdentity();
             Checkpointed known = readMarks(!partitions.isEmpty());
+            DeferredLogs deferred = deferredLogs(known.points());
             if (hasJournal) {
-                new JournalCheck(store, root, known.points(), report).run();
+                new JournalCheck(store, root, known.points(), deferred, report).run();
             }
+            deferred.names().forEach(name -> checkDeferred(deferred, name, partitions));
             ByteBuffer window = ByteBuffer.allocateDirect(WINDOW_BYTES);
             for (Path partition : partitions) {
                 new PartitionCheck(store, partition, known, contents, report, window).run();
             }
             for (OtherCheck other : others) {
-                other.run(root, !partitions.isEmpty(), report);
+                other.run(root, !partitions.isEmpty() || !deferred.names().isEmpty(), report);
             }
             return report.totals();
         }
@@ -140,6 +143,39 @@ public final class DirectoryCheck {
             }
         }
         return all;
+    }
+
+    /** The logs whose files the next start would create or complete. */
+    private DeferredLogs deferredLogs(@Nullable Map<PartitionName, RecoveryPoint> points) {
+        DeferredLogs deferred = new DeferredLogs(store, root);
+        try {
+            deferred.read();
+        } catch (IOException e) {
+            report.unreadable(root.resolve(DeferredLogs.FILE), e);
+        }
+        if (points != null) {
+            points.forEach((name, point) -> {
+                if (point.durable().offset() > 0) {
+                    deferred.remove(name);
+                }
+            });
+        }
+        return deferred;
+    }
+
+    /** Counts a log with missing or unfinished files, and takes it out of {@code partitions}. */
+    private void checkDeferred(DeferredLogs deferred, PartitionName name, List<Path> partitions) {
+        Path directory = deferred.directory(name);
+        Path file = directory.resolve(PartitionName.FILE);
+        try {
+            var _ = PartitionDirectories.readName(store, file);
+        } catch (IOException e) {
+            report.partition();
+            if (store.exists(directory)) {
+                partitions.remove(directory);
+                report.note(CheckReport.asDamage(file, e));
+            }
+        }
     }
 
     private boolean holdsSegments(Path directory) throws IOException {

@@ -2,6 +2,7 @@ package io.mlog.storage.inspect;
 
 import io.mlog.storage.PartitionDirectories;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.file.StoreFile;
@@ -26,6 +27,7 @@ final class JournalCheck implements JournalReader.Listener {
     private final FileStore store;
     private final JournalDirectory journal;
     private final Map<PartitionName, RecoveryPoint> points;
+    private final DeferredLogs deferred;
     private final CheckReport report;
 
     /** The directory of each partition whose entries are still compared with its segments. */
@@ -35,10 +37,12 @@ final class JournalCheck implements JournalReader.Listener {
             FileStore store,
             Path root,
             @Nullable Map<PartitionName, RecoveryPoint> points,
+            DeferredLogs deferred,
             CheckReport report) {
         this.store = store;
         this.journal = new JournalDirectory(store, root);
         this.points = points == null ? Map.of() : points;
+        this.deferred = deferred;
         this.report = report;
     }
 
@@ -65,7 +69,9 @@ final class JournalCheck implements JournalReader.Listener {
         try (StoreFile segment = store.open(path, FileStore.Open.READ)) {
             segment.read(found, entry.position());
         } catch (IOException deletedOrUnreadable) {
-            return; // The check of the partition reports a segment that should be readable.
+            if (!deferred.contains(entry.name())) {
+                return; // The check of the partition reports a segment that should be readable.
+            }
         }
         if (!found.flip().equals(entry.batches())) {
             compared.put(entry.name(), Optional.empty());
@@ -80,6 +86,9 @@ final class JournalCheck implements JournalReader.Listener {
     }
 
     private Optional<Path> directory(PartitionName name) {
+        if (deferred.contains(name)) {
+            return Optional.of(deferred.directory(name));
+        }
         PartitionDirectories directories = new PartitionDirectories(store, journal.root());
         try {
             return Optional.of(directories.place(name))

@@ -76,6 +76,10 @@ final class FlushPlan {
         return !dirty.isEmpty() || names;
     }
 
+    long endOffset() {
+        return end.offset();
+    }
+
     LeaderEpochs epochs() {
         return epochs;
     }

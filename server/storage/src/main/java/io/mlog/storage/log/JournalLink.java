@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Connects a log to the journal, and knows how far the journal has made the log durable beyond the
  * flushed part of its segments.
  *
- * <p>An entry always continues the durable part of the log, in a segment whose file is durable. A
- * replay therefore never leaves a gap and never has to create a file. Any thread.
+ * <p>An entry always continues the durable part of the log, so a replay never leaves a gap. Its
+ * segment's file is durable, unless it is among a new log's deferred files. Any thread.
  */
 final class JournalLink implements JournaledLog {
     private final LogState log;
@@ -134,6 +134,15 @@ final class JournalLink implements JournaledLog {
         }
         int added = generation;
         return () -> reached(to, added);
+    }
+
+    /**
+     * Whether the log has entries, and the durable ones end before {@code offset}. A later entry
+     * reaches at least the present log end offset.
+     */
+    synchronized boolean entriesEndBefore(long offset) {
+        LogPosition end = journaled;
+        return journal.hasEntries(name) && (end == null || end.offset() < offset);
     }
 
     private synchronized void reached(LogPosition end, int generationOfEntry) {

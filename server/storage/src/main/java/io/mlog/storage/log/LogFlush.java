@@ -3,6 +3,7 @@ package io.mlog.storage.log;
 import io.mlog.model.MlogException;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
+import io.mlog.storage.file.DeferredFiles;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.NoDescriptorException;
@@ -17,6 +18,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +43,11 @@ final class LogFlush {
     private volatile LeaderEpochs savedEpochs;
     private volatile boolean epochsAreSaved;
 
+    /** Null unless this process has created the log without files. */
+    private final @Nullable DeferredFiles deferred;
+
+    private volatile LongPredicate entriesEndBefore = _ -> false;
+
     /**
      * @param flushed end of the part that recovery made durable
      * @param savedEpochs the epochs in the epochs file
@@ -54,6 +62,62 @@ final class LogFlush {
         this.flushed = flushed;
         this.savedEpochs = savedEpochs;
         this.epochsAreSaved = log.epochs() == savedEpochs;
+        this.deferred = log.context().deferredFiles();
+    }
+
+    /** Sets the test of whether the log has journal entries, and they end before an offset. */
+    void compareWithEntries(LongPredicate endBefore) {
+        entriesEndBefore = endBefore;
+    }
+
+    /** Whether the log's directory survives a power loss. Until then it has no recovery point. */
+    boolean hasDurableFiles() {
+        return deferred == null || deferred.isDurable();
+    }
+
+    /**
+     * Makes deferred files durable. A replay that creates the
+     * files again restores only the journal's entries. So it must be ruled out before records
+     * beyond these entries, up to {@code endOffset}, count as durable.
+     */
+    private void settleFiles(long endOffset) throws IOException {
+        if (deferred == null) {
+            return;
+        }
+        deferred.makeDurable();
+        try {
+            if (deferred.isListed() && entriesEndBefore.test(endOffset)) {
+                deferred.withdraw();
+            }
+        } catch (NoSpaceException e) {
+            throw log.disk().exhausted();
+        }
+    }
+
+    /**
+     * To be called before a truncation, which writes a recovery point; the caller holds the lock.
+     *
+     * @throws io.mlog.model.MlogException DISK_FULL
+     */
+    void beforeTruncation() throws IOException {
+        try {
+            if (deferred != null) {
+                deferred.makeDurable();
+            }
+        } catch (NoSpaceException e) {
+            throw log.disk().exhausted();
+        }
+    }
+
+    /**
+     * Ensures that no replay creates the first segment again after its deletion: recovery would
+     * remove the later segments if a gap preceded them. Blocks at most once in the life of a log.
+     */
+    void beforeDroppingFirstSegment() throws IOException {
+        if (deferred != null && deferred.isListed() && entriesEndBefore.test(Long.MAX_VALUE)) {
+            log.segments().list()[0].force();
+            deferred.withdraw();
+        }
     }
 
     LogPosition flushed() {
@@ -133,6 +197,9 @@ final class LogFlush {
         lock.lock();
         try {
             log.health().check();
+            if (!hasDurableFiles() && log.endOffset() == 0) {
+                return 0;
+            }
             boolean syncsNames = namesDirty.getAndSet(false);
             if (syncsNames) {
                 changeSnapshots(snapshots::deleteReplaced);
@@ -169,7 +236,7 @@ final class LogFlush {
 
     /** Checks the small files that only a start reads, and replaces those that are corrupt. */
     void scrubFiles() {
-        if (!lock.tryLock()) {
+        if ((deferred != null && deferred.isAbsent()) || !lock.tryLock()) {
             return;
         }
         try {
@@ -208,6 +275,7 @@ final class LogFlush {
         try {
             log.writeBuffered(); // After the plan was made, so that all of its bytes are written.
             plan.force(log.context());
+            settleFiles(plan.endOffset());
         } catch (MlogException e) {
             namesChanged();
             throw e;

@@ -67,6 +67,7 @@ final class LogTruncator {
         log.segments().closed().lock();
         try {
             journal.withoutEntries(() -> {
+                flush.beforeTruncation();
                 flush.saveRecoveredEpochs();
                 action.run();
             });
@@ -97,10 +98,23 @@ final class LogTruncator {
             while (count < list.length - 1 && list[count + 1].baseOffset() <= log.startOffset()) {
                 count++;
             }
+            if (count > 0 && !mayDropFirst()) {
+                return 0;
+            }
             dropFirst(count);
             return count;
         } finally {
             log.segments().closed().unlock();
+        }
+    }
+
+    private boolean mayDropFirst() {
+        try {
+            flush.beforeDroppingFirstSegment();
+            return true;
+        } catch (IOException e) {
+            LOGGER.warn("cannot delete segments in {} yet: {}", log.directory(), e.getMessage());
+            return false;
         }
     }
 

@@ -94,6 +94,7 @@ public final class PartitionLog {
         LogPosition flushed = new LogPosition(active.baseOffset(), end.position(), end.offset());
         this.flush = new LogFlush(log, snapshots, flushed, recovered.savedEpochs());
         this.journal = new JournalLink(log, flush, shared);
+        flush.compareWithEntries(journal::entriesEndBefore);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
         this.scrubber = new LogScrubber(log, reader, flush, this::persistIndexes);
@@ -714,7 +715,7 @@ public final class PartitionLog {
     public Optional<RecoveryPoint> recoveryPoint() {
         LogPosition flushed = flush.flushed();
         long start = Math.min(logStartOffset(), flushed.offset());
-        return flush.epochsAreSaved()
+        return flush.epochsAreSaved() && flush.hasDurableFiles()
                 ? Optional.of(new RecoveryPoint(log.context().topicId(), flushed, start))
                 : Optional.empty();
     }

@@ -114,6 +114,20 @@ public final class LogRecovery {
         }
     }
 
+    /** The state of a new log with deferred files, which needs no I/O. */
+    public static Recovered empty(LogContext context) throws IOException {
+        return new Recovered(
+                context,
+                List.of(),
+                List.of(Segment.create(context.store(), context.files(0))),
+                List.of(),
+                LeaderEpochs.EMPTY,
+                LeaderEpochs.EMPTY,
+                0,
+                new FirstSegmentMark(context, FirstSegmentMark.NONE),
+                new RecoveryNotes().report());
+    }
+
     public Recovered run() throws IOException {
         try {
             return recover();

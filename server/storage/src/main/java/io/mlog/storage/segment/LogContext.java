@@ -2,6 +2,7 @@ package io.mlog.storage.segment;
 
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.file.DeferredFiles;
 import io.mlog.storage.file.DiskShare;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.SyncedMark;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a log and the services shared by all logs of the data directory.
@@ -48,6 +50,11 @@ public record LogContext(
     public interface HighWatermarkLimiter {
         /** Blocks until no high watermark above {@code offset} is on disk. */
         void lowerTo(long offset) throws IOException;
+    }
+
+    /** The store, if this process has created the log without files; otherwise null. */
+    public @Nullable DeferredFiles deferredFiles() {
+        return store instanceof DeferredFiles files ? files : null;
     }
 
     public SegmentFiles files(long baseOffset) {

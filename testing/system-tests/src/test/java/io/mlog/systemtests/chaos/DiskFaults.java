@@ -105,6 +105,7 @@ final class DiskFaults {
     void corrupt(Step step, Target target) throws Exception {
         cluster.awaitConverged();
         int node = stage.resolve(target);
+        cluster.node(node).awaitSegmentsWritten();
         Path segment =
                 Folders.files(cluster.node(node).dataDir().resolve(stage.topic().name() + "-0"))
                         .stream()

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
@@ -39,7 +40,11 @@ public final class UncheckedTail {
 
     /** That of a partition, such as {@code orders-0}. */
     public static UncheckedTail of(Path dataDir, String partition) throws IOException {
-        Path segment = lastSegment(dataDir.resolve(partition));
+        Path first = dataDir.resolve(partition).resolve("0".repeat(20) + ".log");
+        Path segment = lastSegment(first.getParent()).orElse(first);
+        if (!Files.exists(segment)) {
+            return new UncheckedTail(segment, List.of()); // Only the journal can have records.
+        }
         long base = Long.parseLong(segment.getFileName().toString().replace(".log", ""));
         long from = 0;
         for (Point point : points(Files.readAllBytes(dataDir.resolve("recovery-point")))) {
@@ -50,11 +55,13 @@ public final class UncheckedTail {
         return new UncheckedTail(segment, batches(segment, from));
     }
 
-    private static Path lastSegment(Path directory) throws IOException {
+    private static Optional<Path> lastSegment(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return Optional.empty();
+        }
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
-                    .max(Path::compareTo)
-                    .orElseThrow();
+                    .max(Path::compareTo);
         }
     }
 

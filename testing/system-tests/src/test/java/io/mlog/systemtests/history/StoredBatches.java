@@ -36,6 +36,9 @@ final class StoredBatches implements Closeable {
     }
 
     static StoredBatches of(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return new StoredBatches(List.of()); // A partition without records has no files.
+        }
         try (Stream<Path> files = Files.list(directory)) {
             return new StoredBatches(
                     files.filter(file -> file.getFileName().toString().matches("\\d+\\.log"))

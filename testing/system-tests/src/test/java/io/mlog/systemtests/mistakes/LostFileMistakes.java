@@ -104,6 +104,7 @@ abstract class LostFileMistakes {
         try (TestBroker broker = TestBroker.in(directory).flag("--create-topics", "orders")) {
             broker.start();
             broker.stop();
+            Files.createDirectory(broker.dataDir().resolve("orders-0"));
             // This is what e2fsck leaves: the file keeps its size and loses its blocks.
             Files.write(
                     broker.dataDir().resolve("orders-0/00000000000000000000.log"),

@@ -333,7 +333,8 @@ class TieredReplicasTest {
         topic.await(
                 "broker " + id + " has no local records",
                 () ->
-                        Folders.files(directory).stream()
+                        Folders.files(directory.getParent()).stream()
+                                .filter(file -> file.startsWith(directory))
                                 .filter(file -> file.toString().endsWith(".log"))
                                 .allMatch(file -> file.toFile().length() == 0));
     }

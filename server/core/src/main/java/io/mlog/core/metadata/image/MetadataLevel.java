@@ -86,6 +86,9 @@ public final class MetadataLevel {
     /** From this level on the metadata has a {@link KeptImage}. */
     public static final int KEPT_TOPICS = 12;
 
+    /** From this level on a new log gets its files when it first writes to them. */
+    public static final int DEFERRED_FILES = 12;
+
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;
 
