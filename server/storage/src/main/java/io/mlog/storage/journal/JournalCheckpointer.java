@@ -42,6 +42,8 @@ public final class JournalCheckpointer {
     /** Spare files that were not needed for this long are deleted. */
     private static final long SHRINK_MS = 60_000;
 
+    private static final long SHRINK_PAUSE_MS = 100;
+
     // A checkpoint costs one fsync per log, so it is less frequent when there are many logs.
     private static final long MIN_DUE_BYTES = 32 << 20;
     private static final long DUE_BYTES_PER_LOG = 512 << 10;
@@ -193,8 +195,7 @@ public final class JournalCheckpointer {
             begin(ring.tail());
             return 0;
         }
-        shrink(ring, nowMs);
-        return POLL_MS;
+        return shrink(ring, nowMs);
     }
 
     private long drain() throws IOException {
@@ -240,14 +241,22 @@ public final class JournalCheckpointer {
         return IDLE;
     }
 
-    private void shrink(JournalRing ring, long nowMs) throws IOException {
-        if (nowMs >= shrinkAtMs) {
-            for (int surplus = fewestSpares - SPARES; surplus > 0; surplus--) {
-                ring.shrink();
-            }
-            fewestSpares = ring.spares();
-            shrinkAtMs = nowMs + SHRINK_MS;
+    /** Deletes some of the files that were not needed; returns the time until the next step. */
+    private long shrink(JournalRing ring, long nowMs) throws IOException {
+        if (nowMs < shrinkAtMs) {
+            return Math.min(POLL_MS, shrinkAtMs - nowMs);
         }
+        for (int bytes = 0; fewestSpares > SPARES; bytes += ring.fileBytes()) {
+            if (bytes >= JournalDirectory.MAX_FILE_BYTES) {
+                shrinkAtMs = nowMs + SHRINK_PAUSE_MS;
+                return SHRINK_PAUSE_MS;
+            }
+            ring.shrink();
+            fewestSpares--;
+        }
+        fewestSpares = ring.spares();
+        shrinkAtMs = nowMs + SHRINK_MS;
+        return POLL_MS;
     }
 
     // ---- checkpoints

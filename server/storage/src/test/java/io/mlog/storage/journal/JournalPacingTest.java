@@ -118,6 +118,21 @@ class JournalPacingTest {
     }
 
     @Test
+    void surplusFilesAreDeletedOneAtATime() throws IOException {
+        try (JournaledDisk journaled = journaled(32 << 20)) {
+            journaled.produce(4500);
+            journaled.after(5000);
+            journaled.after(60_000);
+            assertThat(journaled.files()).hasSize(6);
+
+            journaled.after(60_000);
+            assertThat(journaled.files()).hasSize(5);
+            journaled.after(100);
+            assertThat(journaled.files()).hasSize(4);
+        }
+    }
+
+    @Test
     void withManyLogsAFewIndexEntriesWaitAndAreRebuiltAfterACrash() throws IOException {
         try (JournaledDisk journaled = journaled(64 << 20)) {
             Disk disk = journaled.disk;
