@@ -130,6 +130,11 @@ final class LeaderReplica implements Role {
         return leadership.settled();
     }
 
+    /** See {@link io.mlog.partitions.flush.Prefetchable#prefetch}. Any thread. */
+    long prefetch() {
+        return (produces.full() ? 1 : 0) + (leadership.hasFollowers() ? 1 : 0);
+    }
+
     boolean hasFollowers() {
         return leadership.hasFollowers();
     }

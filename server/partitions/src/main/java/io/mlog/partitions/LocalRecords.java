@@ -10,6 +10,7 @@ import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.flush.Prefetchable;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
@@ -41,6 +42,7 @@ import io.mlog.services.WaitingFetch;
 import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,15 +117,15 @@ public final class LocalRecords implements RecordService {
     public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
         List<PartitionBatches> parts = command.partitions();
         ProduceOperation operation = new ProduceOperation(parts.size(), done);
-        // In a loop of their own, the lookups wait for memory side by side instead of in turn.
-        @Nullable Partition[] found = new @Nullable Partition[parts.size()];
-        for (int i = 0; i < found.length; i++) {
-            found[i] = partitions.find(parts.get(i).partition());
+        List<@Nullable Partition> found = new ArrayList<>(parts.size());
+        for (PartitionBatches part : parts) {
+            found.add(partitions.find(part.partition()));
         }
         long arrivalMs = clock.millis();
         WakeUps.after(() -> {
-            for (int i = 0; i < found.length; i++) {
-                append(command, i, found[i], arrivalMs, operation);
+            for (int i = 0; i < found.size(); i++) {
+                Prefetchable.ahead(found, i);
+                append(command, i, found.get(i), arrivalMs, operation);
             }
         });
     }

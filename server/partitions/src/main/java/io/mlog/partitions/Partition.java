@@ -11,6 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.flush.Prefetchable;
 import io.mlog.services.LogSummary;
 import io.mlog.services.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: log start ≤ high watermark ≤ log end. The metadata decides which replica leads,
  * never this class.
  */
-public final class Partition implements FetchTarget {
+public final class Partition implements FetchTarget, Prefetchable {
     private static final int TRANSACTIONS_SHOWN = 10;
 
     private final ReplicaState replica;
@@ -82,6 +83,11 @@ public final class Partition implements FetchTarget {
     @Override
     public TopicId topicId() {
         return replica.topicId();
+    }
+
+    @Override
+    public long prefetch() {
+        return writer.prefetch();
     }
 
     /** The log, for lookups by time and for the store that opened it. */

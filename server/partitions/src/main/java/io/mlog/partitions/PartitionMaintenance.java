@@ -44,6 +44,11 @@ public final class PartitionMaintenance implements FlushTarget {
         return ticket;
     }
 
+    @Override
+    public long prefetch() {
+        return replica.prefetch();
+    }
+
     /** Forces the log's segments to disk, then continues the requests that wait for that. */
     @Override
     public long flush() {

@@ -39,6 +39,10 @@ public final class PartitionWriter implements CoordinatorLog {
 
     // ---- for producers
 
+    long prefetch() {
+        return replica.prefetch() + replica.producers().prefetch();
+    }
+
     /**
      * Why appends are refused here, empty while they are accepted: saves the work on a request that
      * would be refused anyway. Takes no lock.

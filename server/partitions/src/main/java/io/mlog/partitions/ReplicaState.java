@@ -165,6 +165,18 @@ final class ReplicaState {
         return context.clock().millis();
     }
 
+    /** See {@link io.mlog.partitions.flush.Prefetchable#prefetch}. Any thread. */
+    long prefetch() {
+        return log.logEndOffset()
+                + log.flushedOffset()
+                + highWatermark.value()
+                + watchers.changes()
+                + (lock.isLocked() ? 1 : 0)
+                + (flushesBeforeItCounts() ? 1 : 0)
+                + (log.offlineReason().isPresent() ? 1 : 0)
+                + (role instanceof LeaderReplica leader ? leader.prefetch() : 0);
+    }
+
     // ---- the lock
 
     void lock() {

@@ -97,6 +97,11 @@ public final class ProducerStates {
         inSync = now;
     }
 
+    /** Loads the latest producer into the CPU's cache. The result is meaningless. Any thread. */
+    public long prefetch() {
+        return producers.prefetch();
+    }
+
     /** How many producers are remembered. */
     public int size() {
         return producers.size();

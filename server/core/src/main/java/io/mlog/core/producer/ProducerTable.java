@@ -59,6 +59,14 @@ final class ProducerTable {
         return heapBytes;
     }
 
+    /** See {@link ProducerStates#prefetch}. The arrays are final, so they are safe to read. */
+    long prefetch() {
+        ProducerEntry entry = recent;
+        return entry == null
+                ? 0
+                : entry.baseOffsets[0] + entry.baseSequences[0] + entry.counts[0];
+    }
+
     /** Whether {@link #evictIdle} may find a producer that last appended before that time. */
     boolean mayBeIdleBefore(long timeMs) {
         return oldestMs < timeMs;

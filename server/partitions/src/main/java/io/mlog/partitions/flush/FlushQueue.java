@@ -1,6 +1,6 @@
 package io.mlog.partitions.flush;
 
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +9,12 @@ import org.jspecify.annotations.Nullable;
  * thread takes over all added targets in one step, so the lock is not needed for each of them.
  */
 final class FlushQueue {
-    private ArrayDeque<FlushTarget> added = new ArrayDeque<>(); // guarded by this
-    private ArrayDeque<FlushTarget> taken = new ArrayDeque<>(); // the journal's thread
+    private List<FlushTarget> added = new ArrayList<>(); // guarded by this
+
+    /** Those from index {@link #next} on still wait. Owned by the journal's thread. */
+    private List<FlushTarget> taken = new ArrayList<>();
+
+    private int next;
 
     synchronized void add(FlushTarget target) {
         added.add(target);
@@ -28,33 +32,42 @@ final class FlushQueue {
     }
 
     synchronized int size() {
-        return taken.size() + added.size();
+        return taken.size() - next + added.size();
     }
 
     /** Removes the next target, and waits for one if necessary. */
     FlushTarget take() throws InterruptedException {
-        if (taken.isEmpty()) {
+        if (next == taken.size()) {
             synchronized (this) {
+                taken.clear(); // An idle thread must not keep deleted partitions.
+                next = 0;
                 while (added.isEmpty()) {
                     wait();
                 }
                 takeOver();
             }
         }
-        return taken.remove();
+        return remove();
     }
 
     /** Removes the next target; null if there is none before a {@link Stop}. */
     @Nullable FlushTarget poll() {
-        if (taken.isEmpty()) {
+        if (next == taken.size()) {
             takeOver();
         }
-        return taken.peek() instanceof Stop ? null : taken.poll();
+        return next == taken.size() || taken.get(next) instanceof Stop ? null : remove();
+    }
+
+    private FlushTarget remove() {
+        Prefetchable.ahead(taken, next);
+        return taken.get(next++);
     }
 
     private synchronized void takeOver() {
-        ArrayDeque<FlushTarget> empty = taken;
+        List<FlushTarget> used = taken;
         taken = added;
-        added = empty;
+        next = 0;
+        added = used;
+        added.clear();
     }
 }

@@ -58,8 +58,9 @@ public final class FlushRound {
             return 0;
         }
         long records = 0;
-        for (JournaledFlush part : parts) {
-            records += part.end();
+        for (int i = 0; i < parts.size(); i++) {
+            Prefetchable.ahead(targets, i);
+            records += parts.get(i).end();
         }
         // Producers get their responses first. The waiting fetches are completed afterwards.
         WakeUps.after(() -> parts.forEach(JournaledFlush::wakeRequests));

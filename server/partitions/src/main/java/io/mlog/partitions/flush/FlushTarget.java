@@ -4,7 +4,7 @@ import io.mlog.storage.journal.JournalRound;
 import org.jspecify.annotations.Nullable;
 
 /** Something that a {@link Flusher} makes durable: a partition. */
-public interface FlushTarget {
+public interface FlushTarget extends Prefetchable {
     /**
      * Forces all appended records to disk and notifies the waiting requests. Runs on a flusher
      * thread, never twice at a time for one target. Handles its own failures: an exception from
