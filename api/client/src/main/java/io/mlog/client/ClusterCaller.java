@@ -11,8 +11,10 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,6 +49,7 @@ final class ClusterCaller implements AutoCloseable {
     private final KnownNodes nodes;
     private final Backoff backoff;
     private final Set<RetryingCall<?>> calls = new HashSet<>();
+    private final Map<HostPort, IdleReaders> idleReaders = new HashMap<>();
     private final UnaryOperator<HostPort> routes;
     private boolean ended;
     private @Nullable Deadline quietUntil;
@@ -123,6 +126,15 @@ final class ClusterCaller implements AutoCloseable {
     KnownNodes nodes() {
         assert loop.inEventLoop();
         return nodes;
+    }
+
+    /**
+     * The readers that wait at a broker; on the event loop. A connection has one session, so a
+     * client must always pass the same options.
+     */
+    IdleReaders idleReadersAt(HostPort broker, boolean allowFollower, boolean uncommitted) {
+        return idleReaders.computeIfAbsent(
+                broker, at -> new IdleReaders(at, allowFollower, uncommitted, this));
     }
 
     /** The deadline of a request that starts now. */
@@ -287,6 +299,7 @@ final class ClusterCaller implements AutoCloseable {
         for (RetryingCall<?> call : List.copyOf(calls)) {
             call.result().completeExceptionally(closed());
         }
+        idleReaders.values().forEach(IdleReaders::close);
         pool.close();
     }
 

@@ -296,7 +296,8 @@ public final class ConsumerClient implements AutoCloseable {
             readers.put(partition, reader);
             onLoop(reader::countAtBroker);
         }
-        readMore();
+        List<PartitionReader> opened = partitions.stream().map(readers::get).toList();
+        onLoop(() -> opened.forEach(PartitionReader::read));
     }
 
     private void lookForPartitions() {
@@ -335,6 +336,8 @@ public final class ConsumerClient implements AutoCloseable {
         if (event instanceof ConsumerEvent.Records records) {
             if (isOpen(records.reader())) {
                 current = records;
+            } else {
+                readMore();
             }
         } else if (event instanceof ConsumerEvent.Topics topics) {
             follow(topics.partitionCounts(), startOffsets::ofAdded);
@@ -451,8 +454,7 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     private void readMore() {
-        List<PartitionReader> all = List.copyOf(readers.values());
-        onLoop(() -> all.forEach(PartitionReader::read));
+        onLoop(fetchBuffer::resumeReaders);
     }
 
     private void onLoop(Runnable task) {

@@ -1,5 +1,8 @@
 package io.mlog.client;
 
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,12 +17,29 @@ final class FetchBuffer {
     private final AtomicLong bytes = new AtomicLong();
     private final long capacity;
 
+    /** The readers that have found no room. Owned by the event loop. */
+    private final Set<PartitionReader> blocked = new LinkedHashSet<>();
+
     FetchBuffer(long capacity) {
         this.capacity = capacity;
     }
 
     boolean hasRoom() {
         return bytes.get() < capacity;
+    }
+
+    /** Has the next {@link #resumeReaders} call this reader. On the event loop. */
+    void awaitRoom(PartitionReader reader) {
+        blocked.add(reader);
+    }
+
+    /** Lets the readers fetch that have waited for room. On the event loop. */
+    void resumeReaders() {
+        if (hasRoom() && !blocked.isEmpty()) {
+            List<PartitionReader> all = List.copyOf(blocked);
+            blocked.clear();
+            all.forEach(PartitionReader::read);
+        }
     }
 
     void put(ConsumerEvent delivery) {

@@ -23,19 +23,19 @@ import org.slf4j.LoggerFactory;
  * log; a topic that was deleted and made anew meanwhile is read from its beginning. Any other error
  * is passed to the poll, and nothing more is read until {@link #resume}.
  */
-final class PartitionReader {
+final class PartitionReader implements IdleReaders.Reader {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
     private static final int MAX_AHEAD = 2;
     private static final long MAX_PAUSE_MS = 10;
 
     /**
      * By default, a broker stops reading a connection with 256 pending requests, which would block
-     * heartbeats and commits. A consumer with more partitions than this at one broker waits between
-     * its fetches instead of at the broker.
+     * heartbeats and commits. A consumer with more partitions than this at one broker lets no fetch
+     * wait there. It waits with {@link IdleReaders}, or else between its fetches.
      */
     private static final int MAX_PENDING_FETCHES = 200;
 
-    /** Limits those fetches to 500 per second and broker while all partitions are idle. */
+    /** Limits polling to 500 fetches per second and broker while all partitions are idle. */
     private static final long IDLE_PAUSE_MS_PER_READER = 2;
 
     private final TopicPartition partition;
@@ -51,6 +51,14 @@ final class PartitionReader {
     private boolean stopped;
     private int ahead;
     private long idlePauseMs = Integer.MAX_VALUE;
+
+    /** Whether the last response left nothing to read. */
+    private boolean caughtUp;
+
+    /** Whether the last fetch followed a {@link #wake}. */
+    private boolean woken;
+
+    private @Nullable IdleReaders waitsWith;
 
     PartitionReader(
             TopicPartition partition,
@@ -74,22 +82,36 @@ final class PartitionReader {
 
     /** Counts this reader at its current broker, and returns how many readers may be there. */
     int countAtBroker() {
-        Optional<HostPort> broker =
-                config.allowFollower()
-                        ? caller.nodes().replica(partition)
-                        : caller.nodes().leader(partition);
+        Optional<HostPort> broker = broker();
         readerCounts.put(this, broker);
         return readerCounts.at(broker);
     }
 
+    private Optional<HostPort> broker() {
+        return config.allowFollower()
+                ? caller.nodes().replica(partition)
+                : caller.nodes().leader(partition);
+    }
+
     /** Sends the next request if one is needed. */
     void read() {
-        if (stopped || asking || paused || ahead >= MAX_AHEAD || !fetchBuffer.hasRoom()) {
+        if (stopped || asking || paused || ahead >= MAX_AHEAD) {
+            return;
+        }
+        waitsWith = caughtUp ? sharedWait() : null;
+        if (waitsWith != null) {
+            asking = true;
+            waitsWith.add(partition, nextOffset, this);
+            return;
+        }
+        if (!fetchBuffer.hasRoom()) {
+            fetchBuffer.awaitRoom(this);
             return;
         }
         asking = true;
+        caughtUp = false;
         askedNanos = caller.clock().getAsLong();
-        int maxWaitMs = waitsBetweenFetches() ? 0 : Math.toIntExact(config.maxWait().toMillis());
+        int maxWaitMs = hasManyNeighbors() ? 0 : Math.toIntExact(config.maxWait().toMillis());
         FetchBatch.Request request =
                 new FetchBatch.Request(
                         partition.topic(),
@@ -111,6 +133,23 @@ final class PartitionReader {
         response.whenComplete(loudly(this::answered));
     }
 
+    /** Null if this reader's own fetches wait, or poll. */
+    private @Nullable IdleReaders sharedWait() {
+        return broker().filter(at -> hasManyNeighbors())
+                .map(at -> caller.idleReadersAt(at, config.allowFollower(), config.uncommitted()))
+                .filter(IdleReaders::canWait)
+                .orElse(null);
+    }
+
+    @Override
+    public void wake() {
+        waitsWith = null;
+        asking = false;
+        caughtUp = false;
+        woken = true;
+        read();
+    }
+
     /** Polls have used up a response. */
     void used() {
         ahead--;
@@ -127,6 +166,9 @@ final class PartitionReader {
     void stop() {
         stopped = true;
         readerCounts.remove(this);
+        if (waitsWith != null) {
+            waitsWith.remove(partition, this);
+        }
     }
 
     private void answered(FetchBatch.@Nullable Response response, @Nullable Throwable failure) {
@@ -140,6 +182,8 @@ final class PartitionReader {
         }
         if (response != null && response.nextOffset() > nextOffset) {
             nextOffset = response.nextOffset();
+            caughtUp = nextOffset >= response.highWatermark();
+            woken = false;
             ahead++;
             idlePauseMs = MAX_PAUSE_MS;
             fetchBuffer.put(ConsumerEvent.Records.of(this, response));
@@ -169,10 +213,14 @@ final class PartitionReader {
     private void readSoon() {
         long waitedMs = (caller.clock().getAsLong() - askedNanos) / 1_000_000;
         long pauseMs = Math.min(MAX_PAUSE_MS, config.maxWait().toMillis() - waitedMs);
-        if (waitsBetweenFetches()) {
+        caughtUp = true;
+        if (sharedWait() != null) {
+            pauseMs = woken ? MAX_PAUSE_MS : 0;
+        } else if (hasManyNeighbors()) {
             idlePauseMs = Math.min(2 * idlePauseMs, IDLE_PAUSE_MS_PER_READER * countAtBroker());
             pauseMs = idlePauseMs;
         }
+        woken = false;
         if (pauseMs <= 0) {
             read();
             return;
@@ -188,7 +236,7 @@ final class PartitionReader {
                         TimeUnit.MILLISECONDS);
     }
 
-    private boolean waitsBetweenFetches() {
+    private boolean hasManyNeighbors() {
         return countAtBroker() > MAX_PENDING_FETCHES;
     }
 

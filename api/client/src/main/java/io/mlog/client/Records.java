@@ -94,6 +94,43 @@ public final class Records {
     }
 
     /**
+     * Waits until a {@link #fetch} at that offset is worthwhile. All waits at one broker share one
+     * request. A wait also ends after a failure, and when another wait for the partition begins.
+     * Cancel the result to stop waiting.
+     *
+     * @return false at once if waiting is not possible, so that the caller has to poll: no earlier
+     *     request has found the leader, or the leader runs release 0.3.0 or lacks the memory
+     */
+    public CompletableFuture<Boolean> awaitRecord(TopicPartition partition, long offset) {
+        Limits.atLeast("offset", offset, 0);
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        caller.onLoop(() -> beginWait(partition, offset, result))
+                .exceptionally(result::completeExceptionally);
+        return result;
+    }
+
+    private CompletableFuture<Boolean> beginWait(
+            TopicPartition partition, long offset, CompletableFuture<Boolean> result) {
+        IdleReaders idle =
+                caller.nodes()
+                        .leader(partition)
+                        .map(leader -> caller.idleReadersAt(leader, false, false))
+                        .filter(IdleReaders::canWait)
+                        .orElse(null);
+        if (idle == null) {
+            result.complete(false);
+            return result;
+        }
+        IdleReaders.Reader reader = () -> result.complete(true);
+        idle.add(partition, offset, reader);
+        return result.exceptionallyCompose(cancelled ->
+                caller.onLoop(() -> {
+                    idle.remove(partition, reader);
+                    return CompletableFuture.completedFuture(false);
+                }));
+    }
+
+    /**
      * Reads a record that {@link ShareMember#acquire} has locked and omitted, even if its
      * transaction is open or aborted. The result is empty if compaction has removed it.
      */

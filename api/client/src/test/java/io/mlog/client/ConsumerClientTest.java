@@ -8,6 +8,7 @@ import io.mlog.client.FakeBroker.Verdict;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.FetchBatch;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +91,57 @@ class ConsumerClientTest {
             assertThat(broker.received(FetchBatch.Request.class))
                     .allMatch(fetch -> fetch.maxWaitMs() == 0);
         }
+    }
+
+    @Test
+    void aBrokerThatCannotAwaitRecordsIsPolled() {
+        logs.topic("wide", 300);
+        try (ConsumerClient consumer = consumer(config -> config.topic("wide"))) {
+            assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+            eventually(() -> broker.received(FetchBatch.Request.class).size() > 900);
+            logs.append(new TopicPartition("wide", 7), "late");
+
+            assertThat(values(take(consumer, 1))).containsExactly("late");
+            assertThat(broker.received(AwaitRecords.Request.class)).hasSizeBetween(1, 2);
+        }
+    }
+
+    @Test
+    void idlePartitionsAreFetchedAgainOnlyAfterTheirSessionHasFailed() {
+        logs.topic("wide", 300);
+        var nothing = new Verdict.Answer(new AwaitRecords.Response(List.of()));
+        AtomicBoolean fails = new AtomicBoolean();
+        broker.script(request -> {
+            if (!(request instanceof AwaitRecords.Request)) {
+                return new Verdict.Serve();
+            }
+            return fails.getAndSet(false)
+                    ? FakeBroker.answer(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, "ended")
+                    : nothing;
+        });
+        try (ConsumerClient consumer = consumer(config -> config.topic("wide"))) {
+            assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+            eventually(() -> awaitedPartitions() == 300);
+            int waits = broker.received(AwaitRecords.Request.class).size();
+            eventually(() -> broker.received(AwaitRecords.Request.class).size() > waits + 10);
+            assertThat(broker.received(FetchBatch.Request.class)).hasSize(300);
+
+            logs.append(new TopicPartition("wide", 7), "late");
+            fails.set(true);
+
+            assertThat(values(take(consumer, 1))).containsExactly("late");
+            eventually(() -> awaitedPartitions() == 600);
+            assertThat(broker.received(FetchBatch.Request.class)).hasSize(600);
+            assertThat(broker.received(AwaitRecords.Request.class))
+                    .filteredOn(AwaitRecords.Request::begin)
+                    .hasSize(2);
+        }
+    }
+
+    private int awaitedPartitions() {
+        return broker.received(AwaitRecords.Request.class).stream()
+                .mapToInt(request -> request.partitions().size())
+                .sum();
     }
 
     @Test

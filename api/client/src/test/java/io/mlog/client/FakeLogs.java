@@ -5,6 +5,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
@@ -129,6 +130,8 @@ final class FakeLogs {
                     Optional.of(new InitProducer.Response(nextProducerId++, (short) 0));
             case DescribeTopic.Request describe -> Optional.of(describe(describe, self));
             case FetchBatch.Request fetch -> Optional.of(fetch(fetch));
+            case AwaitRecords.Request _ ->
+                    Optional.of(ErrorResponse.of(ErrorCode.UNKNOWN_TYPE, "as release 0.3.0"));
             case Fetch.Request one -> Optional.of(fetch(one));
             case ListOffsets.Request list -> Optional.of(listOffsets(list));
             case CommitOffset.Request commit -> {

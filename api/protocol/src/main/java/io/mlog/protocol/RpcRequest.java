@@ -30,6 +30,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 AlterUser.Request,
                 Authenticate.Request,
                 AwaitMetadata.Request,
+                AwaitRecords.Request,
                 CallSchemaRegistry.Request,
                 CancelLeave.Request,
                 CommitOffset.Request,

@@ -25,6 +25,7 @@ public sealed interface RpcResponse extends Message
                 AlterUser.Response,
                 Authenticate.Response,
                 AwaitMetadata.Response,
+                AwaitRecords.Response,
                 CallSchemaRegistry.Response,
                 CancelLeave.Response,
                 CommitOffset.Response,

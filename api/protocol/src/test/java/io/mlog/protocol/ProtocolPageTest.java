@@ -57,6 +57,7 @@ class ProtocolPageTest {
                     "ProduceBatch",
                     "Fetch",
                     "FetchBatch",
+                    "AwaitRecords",
                     "ListOffsets",
                     "CommitOffset",
                     "FetchOffset",

@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.core.access.AccessImage;
 import io.mlog.metrics.RequestStats;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
@@ -22,6 +23,7 @@ import io.mlog.services.GroupCaller;
 import io.mlog.services.Login;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -179,6 +181,15 @@ final class Call {
     /** The size for a fetch within the client's quota. */
     int fetchBytes(int maxBytes) {
         return exchange.throttle().fetchBytes(CLIENT_ID, maxBytes);
+    }
+
+    /** The users and ACLs that allow this request, which must be one for records. */
+    AccessImage checkedAccess() {
+        return Objects.requireNonNull(access).checked();
+    }
+
+    AwaitSlot awaitSlot() {
+        return exchange.awaitSlot();
     }
 
     Login login() {

@@ -5,6 +5,7 @@ import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcResponse;
@@ -62,7 +63,21 @@ final class FetchHandler {
 
     void addTo(RequestHandlers requests) {
         requests.on(Fetch.Request.class, this::fetch)
-                .on(FetchBatch.Request.class, this::fetchBatch);
+                .on(FetchBatch.Request.class, this::fetchBatch)
+                .on(AwaitRecords.Request.class, this::awaitRecords);
+    }
+
+    private void awaitRecords(AwaitRecords.Request request, Call call) {
+        if (request.begin()) {
+            call.awaitSlot().replace(new AwaitSession(services, memory, request, call));
+        }
+        AwaitSession session = call.awaitSlot().session();
+        if (session == null) {
+            AwaitSession.refuseWithoutSession(call);
+        } else {
+            int maxWaitMs = Math.min(request.maxWaitMs(), limits.maxFetchWaitMs());
+            session.await(request.partitions(), maxWaitMs, call);
+        }
     }
 
     /**

@@ -65,6 +65,9 @@ public interface JsonExchange {
     /** The client's address. */
     HostPort remoteAddress();
 
+    /** The same for all requests of the connection, which closes it at its end. */
+    AwaitSlot awaitSlot();
+
     /** Who the client is. */
     Login login();
 

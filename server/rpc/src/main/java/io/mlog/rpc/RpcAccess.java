@@ -30,6 +30,7 @@ import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.AwaitMetadata;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.BackUpCluster;
 import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.CancelLeave;
@@ -144,6 +145,8 @@ final class RpcAccess {
             case Produce.Request r -> caller.require(WRITE, TOPIC, r.topic());
             case ProduceBatch.Request r -> caller.require(WRITE, TOPIC, r.topic());
             case FetchBatch.Request r -> caller.require(READ, TOPIC, r.topic());
+            case AwaitRecords.Request r ->
+                    r.partitions().forEach(each -> caller.require(READ, TOPIC, each.topic()));
             case Search.Request r -> caller.require(READ, TOPIC, r.topic());
             case DecodeRecords.Request r -> caller.require(READ, TOPIC, r.topic());
             case EncodeValues.Request r -> caller.require(WRITE, TOPIC, r.topic());

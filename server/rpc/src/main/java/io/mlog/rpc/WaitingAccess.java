@@ -3,6 +3,7 @@ package io.mlog.rpc;
 import io.mlog.core.access.AccessImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcRequest;
@@ -27,11 +28,17 @@ final class WaitingAccess {
     /** Null for a request that returns no records. Call this before the request's first check. */
     static @Nullable WaitingAccess of(RpcRequest<?> request, Login login) {
         return request instanceof FetchBatch.Request
+                        || request instanceof AwaitRecords.Request
                         || request instanceof Fetch.Request
                         || request instanceof ShareFetch.Request
                         || request instanceof Search.Request
                 ? new WaitingAccess(request, login)
                 : null;
+    }
+
+    /** The users and ACLs that allow the request. */
+    AccessImage checked() {
+        return checked;
     }
 
     /** The error that replaces the response, which is final; null while the request is allowed. */

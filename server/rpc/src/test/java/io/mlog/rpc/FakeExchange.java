@@ -17,6 +17,7 @@ abstract class FakeExchange implements JsonExchange {
     final Queue<Runnable> paused = new ArrayDeque<>();
     final FakeSecurity security = new FakeSecurity();
     boolean hasRoom = true;
+    private final AwaitSlot awaitSlot = new AwaitSlot();
     private Runnable abandon = () -> {};
 
     /** Takes the payload of one response. */
@@ -82,6 +83,11 @@ abstract class FakeExchange implements JsonExchange {
     @Override
     public HostPort remoteAddress() {
         return localAddress();
+    }
+
+    @Override
+    public AwaitSlot awaitSlot() {
+        return awaitSlot;
     }
 
     @Override

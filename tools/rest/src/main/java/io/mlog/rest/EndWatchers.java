@@ -10,8 +10,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * with their own permissions. Guarded by its monitor.
  */
 final class EndWatchers implements AutoCloseable {
-    /** Below the default of {@code connection-max-requests}. Further partitions are polled. */
+    /** Below the default of {@code connection-max-requests}. Further partitions share a wait. */
     private static final int MAX_PENDING_FETCHES = 100;
 
     private static final Duration FETCH_WAIT = Duration.ofSeconds(5);
@@ -100,7 +104,10 @@ final class EndWatchers implements AutoCloseable {
 
     private void awaitRecord(AdminClient client, TopicPartition partition, long end) {
         if (!pendingFetches.tryAcquire()) {
-            RestMemory.pause(POLL_MS);
+            RestMemory.pause(PAUSE_MS);
+            if (!awaitShared(client, partition, end)) {
+                RestMemory.pause(POLL_MS);
+            }
             return;
         }
         try {
@@ -109,6 +116,28 @@ final class EndWatchers implements AutoCloseable {
                     client.records().fetch(partition, end, 1, 1, FETCH_WAIT).thenAccept(_ -> {}));
         } finally {
             pendingFetches.release();
+        }
+    }
+
+    /** Sends no request while the partition is idle. Returns false if it has to be polled. */
+    private boolean awaitShared(AdminClient client, TopicPartition partition, long end) {
+        CompletableFuture<Boolean> ready = client.records().awaitRecord(partition, end);
+        try {
+            while (true) {
+                try {
+                    return ready.get(FETCH_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+                } catch (TimeoutException idle) {
+                    if (listenersOf(partition).isEmpty()) {
+                        return true;
+                    }
+                }
+            }
+        } catch (ExecutionException closing) {
+            return false;
+        } catch (InterruptedException e) {
+            throw Problem.interrupted(e);
+        } finally {
+            ready.cancel(false);
         }
     }
 

@@ -6,6 +6,7 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
+import io.mlog.rpc.AwaitSlot;
 import io.mlog.rpc.JsonExchange;
 import io.mlog.services.Login;
 import io.mlog.services.MemoryKind;
@@ -41,6 +42,7 @@ final class JsonSession implements ProtocolSession {
     private final HostPort localAddress;
     private final HostPort remoteAddress;
     private final int maxInFlight;
+    private final AwaitSlot awaitSlot = new AwaitSlot();
 
     /** Requests not answered yet. */
     private final Set<Pending> inFlight = new HashSet<>();
@@ -172,6 +174,7 @@ final class JsonSession implements ProtocolSession {
         count(-inFlightBytes);
         abandoned.forEach(pending -> pending.releaseReserve.run());
         abandoned.forEach(Pending::abandon);
+        awaitSlot.close();
     }
 
     /** One request; guarded by its own monitor, since answers come from any thread. */
@@ -277,6 +280,11 @@ final class JsonSession implements ProtocolSession {
         @Override
         public HostPort remoteAddress() {
             return remoteAddress;
+        }
+
+        @Override
+        public AwaitSlot awaitSlot() {
+            return awaitSlot;
         }
 
         @Override

@@ -171,7 +171,7 @@ final class Needs {
                     row("CallSchemaRegistry").as("(see Schema registry)"),
                     row("Produce ProduceBatch EncodeValues", "WRITE TOPIC"),
                     row("InitProducer", "IDEMPOTENT_WRITE CLUSTER"),
-                    row("Fetch FetchBatch Search DecodeRecords", "READ TOPIC"),
+                    row("Fetch FetchBatch AwaitRecords Search DecodeRecords", "READ TOPIC"),
                     row("Fetch", "DESCRIBE GROUP", "READ TOPIC")
                             .as("at a group's offset")
                             .with("consumerId", true),

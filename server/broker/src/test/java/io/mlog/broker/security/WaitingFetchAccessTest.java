@@ -8,9 +8,11 @@ import io.mlog.model.ScramMechanism;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterUser;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.ScramClient;
 import io.mlog.protocol.ShareFetch;
@@ -160,6 +162,21 @@ final class WaitingFetchAccessTest {
                     .flatExtracting(ShareFetch.Partition::records)
                     .extracting(ShareFetch.Acquired::deliveryCount)
                     .containsExactly(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"USER", "TOPIC"})
+    void aSessionOfAwaitRecordsEndsWithItsPermissions(Loss loss) throws Exception {
+        createUserAndTopic();
+        var position = List.of(new PartitionOffset(name, 0, 0));
+        try (Wire json = broker.plain()) {
+            beginWaiting(json, new AwaitRecords.Request(true, position, WAIT_MS, false, false));
+
+            produceAfter(loss);
+
+            assertThat(((ErrorResponse) json.response()).code())
+                    .isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
     }
 

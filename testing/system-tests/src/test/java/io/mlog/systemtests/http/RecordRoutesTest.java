@@ -75,6 +75,29 @@ final class RecordRoutesTest {
     }
 
     @Test
+    void partitionsWithoutAWaitingFetchOfTheirOwnShareOneRequest() throws Exception {
+        int partitions = 120;
+        admin.createTopic("shared-wait", partitions, 1, Map.of());
+        Pattern waits =
+                Pattern.compile("mlog_request_seconds_count\\{kind=\"AwaitRecords\"[^}]*} [1-9]");
+        try (Web.Events events = web.follow(Web.records("shared-wait", ""))) {
+            Await.eventually("a shared wait", () -> waits.matcher(web.get("/metrics").body()).find());
+
+            List<String> sent = IntStream.range(0, partitions).mapToObj(String::valueOf).toList();
+            for (String each : sent) {
+                web.post(Web.records("shared-wait", "partition=" + each), each, "content-type", "text/plain")
+                        .expect(200);
+            }
+
+            List<String> received = new ArrayList<>();
+            while (received.size() < partitions) {
+                received.add(events.nextValue());
+            }
+            assertThat(received).containsExactlyInAnyOrderElementsOf(sent);
+        }
+    }
+
+    @Test
     void theManualsExamplesPrintWhatItShows(@TempDir Path directory) throws Exception {
         Tools.requireOrSkip("curl");
         Tools.requireOrSkip("jq");

@@ -96,7 +96,8 @@ final class LimitsPageTest {
                     "Idle transactional IDs are evicted. Then new IDs, and later new transactions, get COORDINATOR_NOT_AVAILABLE.";
             case SCHEMAS -> "New [schemas](schema-registry.md#limits) are rejected.";
             case SHARE_GROUPS -> "See [Share groups](#share-groups).";
-            case FETCH_SESSIONS -> "A consumer must list all its partitions in each fetch.";
+            case FETCH_SESSIONS ->
+                    "A Kafka consumer must list all its partitions in each fetch. mlog's consumer polls if it has more than 200 partitions on the broker.";
             case WAITING_REQUESTS ->
                     "Large JSON RPC requests wait. A connection may have only one request in flight. Fetches of many partitions do not wait for records. Authenticated users have a [reserve](#several-users).";
             case COMPACTION ->
