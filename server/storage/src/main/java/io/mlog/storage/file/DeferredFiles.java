@@ -201,6 +201,11 @@ public final class DeferredFiles implements FileStore {
     }
 
     @Override
+    public void deleteGradually(Path file) throws IOException {
+        store.deleteGradually(file);
+    }
+
+    @Override
     public ByteBuffer readFirst(Path file, int mostBytes) throws IOException {
         return store.readFirst(file, mostBytes);
     }

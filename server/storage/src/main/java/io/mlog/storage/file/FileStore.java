@@ -112,9 +112,7 @@ public interface FileStore {
      * As {@link #delete}, but may free a large file in steps with pauses, for up to some seconds.
      * The file must not be open or mapped, because a reader would see it shrink.
      */
-    default void deleteGradually(Path file) throws IOException {
-        delete(file);
-    }
+    void deleteGradually(Path file) throws IOException;
 
     /** Makes the names in a directory durable. */
     void syncDirectory(Path directory) throws IOException;

@@ -235,6 +235,11 @@ public final class MemoryFileStore implements FileStore {
     }
 
     @Override
+    public void deleteGradually(Path file) throws IOException {
+        delete(file);
+    }
+
+    @Override
     public synchronized void syncDirectory(Path directory) throws IOException {
         changing(directory);
         faults.beforeForce(directory);

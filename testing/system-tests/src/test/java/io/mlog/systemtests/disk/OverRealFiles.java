@@ -46,6 +46,11 @@ abstract class OverRealFiles implements FileStore {
     }
 
     @Override
+    public void deleteGradually(Path file) throws IOException {
+        delete(file);
+    }
+
+    @Override
     public void syncDirectory(Path directory) throws IOException {
         real.syncDirectory(directory);
     }
