@@ -40,7 +40,8 @@ final class MemoryReportTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FETCH_SESSIONS", "COMPACTION", "HISTORY", "REMOTE_INDEXES"})
+    @EnumSource(
+            names = {"FETCH_SESSIONS", "COMPACTION", "HISTORY", "REMOTE_INDEXES", "APPEND_BUFFER"})
     void aFullCacheHasNoFindingAndNoAlert(MemoryKind kind) throws IOException {
         budget.add(kind, budget.shareBytes(kind));
 
