@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.FollowerStatus;
+import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
@@ -119,7 +120,7 @@ final class LeaderReplica implements Role {
     /** The log was appended to, or more of it is flushed. */
     void logMoved() {
         leadership.local(
-                replica.settings().topic().flush(),
+                replica.flushesBeforeItCounts() ? Durability.GROUP : Durability.OS,
                 replica.log().flushedOffset(),
                 replica.log().logEndOffset());
         decided();
@@ -302,6 +303,9 @@ final class LeaderReplica implements Role {
                 whenCommitted == null
                         ? append(batches, origin, principal, now, false)
                         : appendForAll(batches, origin, principal, now);
+        if (whenCommitted == null && outcome instanceof AppendOutcome.Appended) {
+            replica.log().writeBuffered(); // It may be a duplicate of a buffered batch.
+        }
         return whenCommitted != null
                         && outcome instanceof AppendOutcome.Appended appended
                         && !appended.committed()

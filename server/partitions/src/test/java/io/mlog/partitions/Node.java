@@ -35,8 +35,11 @@ import io.mlog.storage.LogToOpen;
 import io.mlog.storage.OpenedLog;
 import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.compaction.CompactionReport;
+import io.mlog.storage.file.AppendBuffer;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalCheckpointer;
 import io.mlog.storage.log.LogRepair.Loss;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.memory.MemoryFileStore;
@@ -317,6 +320,17 @@ final class Node implements AutoCloseable {
             }
         }
         return saved;
+    }
+
+    /** Creates the journal, so that small appends stay in memory until {@link #flush}. */
+    void bufferAppends() {
+        directory.journal().begin(1);
+        new JournalCheckpointer(
+                        directory.journal(),
+                        Journal.MIN_BYTES,
+                        AppendBuffer.Memory.UNLIMITED,
+                        () -> {})
+                .step(0);
     }
 
     /** Runs the flush that was asked for; false when none was. */

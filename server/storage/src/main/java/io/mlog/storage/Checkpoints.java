@@ -314,7 +314,7 @@ public final class Checkpoints {
             PartitionName name = name(log);
             if (log.equals(logs.get(name))) {
                 visited.put(name, log);
-                moved.put(name, Math.min(highWatermark, log.logEndOffset()));
+                moved.put(name, savable(highWatermark, log));
             }
         });
         writeRecoveryPoints(visited);
@@ -348,7 +348,7 @@ public final class Checkpoints {
             Long highWatermark = present.get(name.topicPartition());
             if (highWatermark != null) {
                 // The log may have been truncated since the caller read the high watermark.
-                next.put(name, Math.min(highWatermark, log.logEndOffset()));
+                next.put(name, savable(highWatermark, log));
             }
         });
         if (!next.equals(highWatermarks)) {
@@ -364,6 +364,15 @@ public final class Checkpoints {
         if (highWatermarks.getOrDefault(name, 0L) > offset) {
             changeHighWatermarks(Map.of(name, offset));
         }
+    }
+
+    /**
+     * A follower that catches up has a high watermark above its flushed offset. If that were saved
+     * while the records are only in memory, a start after a kill would report them as lost.
+     */
+    private static long savable(long highWatermark, PartitionLog log) {
+        return Math.min(
+                highWatermark, log.hasBufferedAppends() ? log.flushedOffset() : log.logEndOffset());
     }
 
     private void changeHighWatermarks(Map<PartitionName, Long> changed) throws IOException {

@@ -166,6 +166,15 @@ public final class PartitionLog {
         appender.appendCopied(batches, nowMs, mayBuffer);
     }
 
+    /**
+     * Writes the buffered appends to the segment's file, without an fsync. Any thread.
+     *
+     * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR
+     */
+    public void writeBuffered() {
+        log.writeBuffered();
+    }
+
     /** Whether some appends are not in the segment's file yet. Any thread. */
     public boolean hasBufferedAppends() {
         return log.segments().active().file().hasUnwritten();
