@@ -381,6 +381,7 @@ public final class Scenarios {
         scene.broker(2).disk().hold();
         scene.append(1, Acks.LEADER);
         scene.until("2 has it in memory", () -> scene.end(2) == 4);
+        scene.writeBuffered(2);
         scene.crash(2, Crash.PROCESS);
         scene.start(2);
         scene.until("2 has recovered", () -> scene.isOpen(2));

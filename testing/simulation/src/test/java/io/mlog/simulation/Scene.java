@@ -271,6 +271,11 @@ final class Scene {
         return replica(id).log().logEndOffset();
     }
 
+    /** Moves a broker's buffered appends to its page cache, where they survive a kill. */
+    void writeBuffered(int id) {
+        replica(id).log().writeBuffered();
+    }
+
     long flushed(int id) {
         return replica(id).log().flushedOffset();
     }
