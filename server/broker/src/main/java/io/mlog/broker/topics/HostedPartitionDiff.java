@@ -9,6 +9,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.UnopenedReplica;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -141,9 +142,12 @@ final class HostedPartitionDiff {
             }
         }
         List<PartitionStore.Opened> opened = store.open(wanted, acted.level());
-        for (int i = 0; i < wanted.size(); i++) {
-            host(wanted.get(i), opened.get(i));
-        }
+        // The new followers of one step share their first fetch request.
+        WakeUps.after(() -> {
+            for (int i = 0; i < wanted.size(); i++) {
+                host(wanted.get(i), opened.get(i));
+            }
+        });
         cleanUp();
     }
 

@@ -23,6 +23,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.MemoryBudget;
@@ -57,6 +58,10 @@ abstract class OneOfThreeBrokers {
 
     final ManualTimer time = new ManualTimer();
     final List<TopicPartition> fetchable = new CopyOnWriteArrayList<>();
+
+    /** The size of {@link #fetchable} at each moment when a fetcher would have been woken. */
+    final List<Integer> fetchableAtWakeUp = new CopyOnWriteArrayList<>();
+
     final List<MetadataImage> acted = new CopyOnWriteArrayList<>();
     final List<MetadataImage> images = new ArrayList<>();
     final InMemoryMetadataLog metadata = new InMemoryMetadataLog(images::add);
@@ -106,7 +111,10 @@ abstract class OneOfThreeBrokers {
                         time,
                         new IsrLimits(100, 3000),
                         (name, topicId, proposal) -> {},
-                        followed -> fetchable.add(followed.name()),
+                        followed -> {
+                            fetchable.add(followed.name());
+                            WakeUps.fetch(() -> fetchableAtWakeUp.add(fetchable.size()));
+                        },
                         (question, epoch) -> new CompletableFuture<>());
         reconciler =
                 new Reconciler(

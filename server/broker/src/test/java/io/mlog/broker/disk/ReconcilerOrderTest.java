@@ -40,6 +40,13 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
     }
 
     @Test
+    void theNewFollowersOfOneStepBeginToFetchTogether() {
+        create("orders", ORDERS_ID, Collections.nCopies(10, List.of(2, 1, 3)));
+
+        assertThat(fetchableAtWakeUp).hasSize(10).containsOnly(10);
+    }
+
+    @Test
     void aLeaderChangeOvertakesTheCreationOfALargeTopic() {
         create("orders", ORDERS_ID, List.of(List.of(2, 1, 3)));
         List<Boolean> leadsEarly = new ArrayList<>();
