@@ -1,5 +1,7 @@
 package io.mlog.storage.log;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.storage.segment.Segment;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -35,7 +37,7 @@ final class Retention {
                         // After a purge, only a roll frees the space.
                         || active.end().offset() <= log.startOffset();
         if (isCommitted(active, limits.limitOffset()) && due) {
-            appender.roll();
+            rollUnlessFull();
         }
         int count = droppable(limits, nowMs, uptimeMs);
         if (count > 0) {
@@ -75,7 +77,18 @@ final class Retention {
     void rollIfOlder(long nowMs, long ageMs, long limitOffset) {
         Segment active = log.segments().active();
         if (isCommitted(active, limitOffset) && nowMs - active.oldestMs() >= ageMs) {
+            rollUnlessFull();
+        }
+    }
+
+    /** A roll needs space for the buffered appends, which deleting other segments may provide. */
+    private void rollUnlessFull() {
+        try {
             appender.roll();
+        } catch (MlogException failure) {
+            if (failure.code() != ErrorCode.DISK_FULL) {
+                throw failure;
+            }
         }
     }
 

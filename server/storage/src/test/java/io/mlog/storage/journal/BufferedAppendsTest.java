@@ -12,6 +12,7 @@ import io.mlog.storage.JournaledDisk;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
+import io.mlog.storage.log.RetentionLimits;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.util.Arrays;
@@ -122,6 +123,23 @@ class BufferedAppendsTest {
         disk.faults().capacityBytes(Long.MAX_VALUE);
         journaled.flush(disk.log);
         assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 3));
+    }
+
+    @Test
+    void retentionFreesAFullDiskOnWhichTheBufferCannotBeWritten() throws IOException {
+        disk.appendMany(20);
+        disk.log.roll();
+        disk.log.flush();
+        buffer(disk.log, 1);
+        assertThat(journaled.flush(disk.log)).isTrue();
+        disk.faults().capacityBytes(disk.store.usedBytes());
+        RetentionLimits limits = new RetentionLimits(1000, -1, 21, 21, false);
+        long laterMs = disk.nowMs.get() + 2000;
+
+        assertThat(disk.log.deleteExpired(limits, laterMs, 0)).isEqualTo(1);
+        disk.log.reapDeleted();
+
+        assertThat(disk.log.flush()).isEqualTo(21);
     }
 
     @Test
