@@ -107,7 +107,7 @@ record Mutant(
                             "journal space reused before the segment is flushed",
                             STORAGE + "journal/JournalCheckpointer.java",
                             "log.flushSegments();",
-                            "log.name();",
+                            "log.entries();",
                             "records survive a power loss after the journal has wrapped around",
                             1000),
                     new Mutant(
