@@ -75,6 +75,7 @@ class DeferredFilesTest {
         List.of(logs).forEach(this::append);
         journaled.flush(logs);
         journaled.after(200);
+        List.of(logs).forEach(this::append); // Under load, the journal lags behind the logs.
         List<Path> synced = new ArrayList<>();
         disk.faults().failForces(path -> !synced.add(path));
 
@@ -82,7 +83,8 @@ class DeferredFilesTest {
 
         assertThat(synced).filteredOn(ROOT::equals).as("logs, points, list").hasSize(3);
         assertThat(disk.store.exists(LIST)).isFalse();
-        assertThat(restart(Crash.POWER)).isEqualTo(Disk.expected(0, 1));
+        assertThat(logs).allMatch(log -> log.flushedOffset() == 2);
+        assertThat(restart(Crash.POWER)).isEqualTo(Disk.expected(0, 2));
     }
 
     @ParameterizedTest
@@ -189,6 +191,22 @@ class DeferredFilesTest {
 
         assertThat(restart(Crash.PROCESS)).isEmpty();
         assertThat(disk.directory.promisedOffset(FIRST, ID)).isPositive();
+    }
+
+    @Test
+    void anUnfinishedCheckpointAcknowledgesNothingThatTheJournalLacks() throws IOException {
+        PartitionLog log = produce(create());
+        append(log);
+        disk.faults().failForces(path -> path.endsWith("recovery-point.tmp"));
+        checkpoint();
+        disk.faults().failForces(_ -> false);
+        assertThat(log.recoveryPoint().orElseThrow().durable().offset()).isEqualTo(2);
+        assertThat(log.flushedOffset()).isEqualTo(1);
+
+        produce(log);
+        disk.store.deleteTree(DIRECTORY);
+
+        assertThat(restart(Crash.PROCESS)).isEqualTo(Disk.expected(0, 3));
     }
 
     @Test

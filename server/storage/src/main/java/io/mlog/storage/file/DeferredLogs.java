@@ -209,9 +209,11 @@ public final class DeferredLogs {
             changed = false;
         }
         Set<PartitionName> next = new HashSet<>(names);
-        Set<PartitionName> either = new HashSet<>(possiblySaved);
-        either.addAll(next);
-        possiblySaved = either;
+        if (!possiblySaved.containsAll(next)) {
+            Set<PartitionName> either = new HashSet<>(possiblySaved);
+            either.addAll(next);
+            possiblySaved = either;
+        }
         try {
             replaceFile(names);
         } catch (IOException e) {

@@ -61,7 +61,7 @@ final class JournalLink implements JournaledLog {
     LogPosition durable() {
         // Read first: it is cleared only after the flushed position has passed it.
         LogPosition entries = journaled;
-        LogPosition segments = flush.flushed();
+        LogPosition segments = flush.acknowledgeable();
         return entries != null && entries.offset() > segments.offset() ? entries : segments;
     }
 
@@ -155,7 +155,7 @@ final class JournalLink implements JournaledLog {
     public void flushSegments() {
         try {
             if (!deleted) {
-                flush.flush();
+                flush.flushForCheckpoint();
             }
         } catch (MlogException failure) {
             whenFlushFails.run();

@@ -48,6 +48,9 @@ final class LogFlush {
 
     private volatile LongPredicate entriesEndBefore = _ -> false;
 
+    /** Replaces the flushed position for acknowledgements while the deferred files are listed. */
+    private volatile @Nullable LogPosition heldBack;
+
     /**
      * @param flushed end of the part that recovery made durable
      * @param savedEpochs the epochs in the epochs file
@@ -81,17 +84,43 @@ final class LogFlush {
      * beyond these entries, up to {@code endOffset}, count as durable.
      */
     private void settleFiles(long endOffset) throws IOException {
-        if (deferred == null) {
+        if (deferred != null) {
+            deferred.makeDurable();
+            if (heldBack == null && deferred.isListed() && entriesEndBefore.test(endOffset)) {
+                heldBack = flushed;
+            }
+        }
+    }
+
+    /** Lets all flushed records count as durable; the caller holds the lock. */
+    private void releaseHeldBack() {
+        if (heldBack == null || deferred == null) {
             return;
         }
-        deferred.makeDurable();
         try {
-            if (deferred.isListed() && entriesEndBefore.test(endOffset)) {
-                deferred.withdraw();
-            }
+            deferred.withdraw();
+            heldBack = null;
         } catch (NoSpaceException e) {
             throw log.disk().exhausted();
+        } catch (NoDescriptorException e) {
+            throw e.retriable();
+        } catch (IOException e) {
+            throw log.health().fail("the list of new partitions could not be saved", e);
         }
+    }
+
+    /** The part of the {@link #flushed} records that may be acknowledged. */
+    LogPosition acknowledgeable() {
+        LogPosition position = flushed; // Read first, because a flush sets it last.
+        LogPosition limit = heldBack;
+        if (limit == null || deferred == null) {
+            return position;
+        }
+        if (deferred.isListed()) {
+            return limit;
+        }
+        heldBack = null; // A log is never listed again.
+        return position;
     }
 
     /**
@@ -100,6 +129,7 @@ final class LogFlush {
      * @throws io.mlog.model.MlogException DISK_FULL
      */
     void beforeTruncation() throws IOException {
+        releaseHeldBack();
         try {
             if (deferred != null) {
                 deferred.makeDurable();
@@ -194,6 +224,21 @@ final class LogFlush {
 
     /** Makes everything appended before the call durable; concurrent calls wait for each other. */
     long flush() {
+        lock.lock();
+        try {
+            long offset = flushForCheckpoint();
+            releaseHeldBack();
+            return offset;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * As {@link #flush}, but a new log may keep using the journal for the flushed records until
+     * the checkpoint ends. One write of the list of deferred logs then serves all logs.
+     */
+    long flushForCheckpoint() {
         lock.lock();
         try {
             log.health().check();
