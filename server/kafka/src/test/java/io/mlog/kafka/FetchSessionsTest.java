@@ -7,6 +7,8 @@ import io.mlog.kafka.records.FetchPlan;
 import io.mlog.kafka.records.FetchSession;
 import io.mlog.kafka.records.FetchSessions;
 import io.mlog.kafka.records.PartitionFetchRequest;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -109,6 +111,27 @@ final class FetchSessionsTest {
         b.whenClosed.run();
         open(c, 40);
         assertThat(sessions.partitions()).isEqualTo(100);
+    }
+
+    @Test
+    void sessionsLeaveTheMemoryThatAwaitRecordsUses() {
+        MemoryKind kind = MemoryKind.FETCH_SESSIONS;
+        MemoryBudget memory = new MemoryBudget(10 << 20);
+        FetchSessions counted = FetchSessions.within(memory, () -> nowMs);
+        memory.add(MemoryKind.WORK, 2 * memory.totalBytes()); // Nothing can be borrowed.
+        memory.add(kind, memory.shareBytes(kind) - 10_000);
+
+        assertThat(counted.plan(wants(50).setSessionEpoch(0), false, a))
+                .isInstanceOf(FetchPlan.InSession.class);
+        assertThat(counted.plan(wants(1).setSessionEpoch(0), false, b))
+                .isInstanceOf(FetchPlan.Whole.class);
+        assertThat(counted.plan(wants(50).setSessionEpoch(-1), false, c))
+                .isInstanceOf(FetchPlan.Whole.class);
+        assertThat(memory.usedBytes(kind)).isEqualTo(memory.shareBytes(kind));
+
+        memory.add(kind, 20_000);
+        counted.shrink();
+        assertThat(counted.size()).isZero();
     }
 
     @Test

@@ -127,18 +127,25 @@ public final class FetchSessions {
         this.borrowableBytes = borrowableBytes;
     }
 
-    /** Sessions that count against the budget. HTTP followers may borrow the other half. */
+    /** Sessions that count against the budget. */
     public static FetchSessions within(MemoryBudget memory, LongSupplier clockMs) {
         MemoryKind kind = MemoryKind.FETCH_SESSIONS;
         long shareBytes = memory.shareBytes(kind);
         FetchSessions sessions =
-                new FetchSessions(
-                        Limits.within(shareBytes),
-                        clockMs,
-                        () -> (memory.limitBytes(kind) - shareBytes) / 2);
+                new FetchSessions(Limits.within(shareBytes), clockMs, () -> borrowable(memory));
         memory.measure(kind, sessions::heapBytes);
         memory.onShortage(kind, sessions::shrink);
         return sessions;
+    }
+
+    /**
+     * HTTP followers may borrow the other half of the loan, and the sessions of AwaitRecords use the
+     * same share. The result is negative if they leave less than the share.
+     */
+    private static long borrowable(MemoryBudget memory) {
+        MemoryKind kind = MemoryKind.FETCH_SESSIONS;
+        long loanBytes = memory.limitBytes(kind) - memory.shareBytes(kind);
+        return Math.min(loanBytes / 2, loanBytes - memory.addedBytes(kind));
     }
 
     /** The plan for a request; called on the connection's event loop. */
@@ -328,7 +335,7 @@ public final class FetchSessions {
     }
 
     private long maxPartitions() {
-        return limits.maxPartitions + borrowableBytes.getAsLong() / PARTITION_BYTES;
+        return Math.max(0, limits.maxPartitions + borrowableBytes.getAsLong() / PARTITION_BYTES);
     }
 
     /** Drops sessions until the rest fit. Their consumers continue with a full request. */
