@@ -167,13 +167,11 @@ final class ReplicaState {
 
     /** See {@link io.mlog.partitions.flush.Prefetchable#prefetch}. Any thread. */
     long prefetch() {
-        return log.logEndOffset()
-                + log.flushedOffset()
+        return log.prefetch()
                 + highWatermark.value()
                 + watchers.changes()
                 + (lock.isLocked() ? 1 : 0)
                 + (flushesBeforeItCounts() ? 1 : 0)
-                + (log.offlineReason().isPresent() ? 1 : 0)
                 + (role instanceof LeaderReplica leader ? leader.prefetch() : 0);
     }
 

@@ -145,7 +145,7 @@ public final class AppendBuffer {
     }
 
     private boolean addPage(long address) {
-        ByteBuffer page = pageCount < minPages ? null : removeOldestPage();
+        ByteBuffer page = pageCount < minPages || lacksMemory ? null : removeOldestPage();
         if (page == null && pageCount < pages.length) {
             lacksMemory = !memory.take(pageBytes);
             page = lacksMemory ? removeOldestPage() : ByteBuffer.allocate(pageBytes);

@@ -22,4 +22,8 @@ public final class LogEntries {
         this.name = name;
         this.encodedName = name.encode().array();
     }
+
+    public boolean isRegistered() {
+        return registered;
+    }
 }

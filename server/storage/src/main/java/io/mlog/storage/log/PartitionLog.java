@@ -423,6 +423,17 @@ public final class PartitionLog {
 
     // ---- readers
 
+    /** Loads the objects that an append uses into the CPU's cache. The result is meaningless. */
+    public long prefetch() {
+        return log.segments().active().prefetch()
+                + flushedOffset()
+                + log.epochs().latest()
+                + log.topicPartition().partition()
+                + appender.config().segmentBytes()
+                + (log.health().offlineReason().isPresent() ? 1 : 0)
+                + (journal.entries().isRegistered() ? 1 : 0);
+    }
+
     /** First offset still readable. */
     public long logStartOffset() {
         return log.startOffset();

@@ -541,6 +541,16 @@ public final class Segment {
         }
     }
 
+    /** See {@link io.mlog.storage.log.PartitionLog#prefetch}. */
+    public long prefetch() {
+        return end.offset()
+                + baseOffset()
+                + times.lastAppendMs()
+                + (file.hasUnwritten() ? 1 : 0)
+                + (transactions.isFull() ? 1 : 0)
+                + (boundaries.at(0) == null ? 1 : 0);
+    }
+
     public TransactionIndex transactions() {
         return transactions;
     }
