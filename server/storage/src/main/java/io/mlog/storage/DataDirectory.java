@@ -469,6 +469,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Creates empty logs durably, in parallel on {@code threads}, and waits for all results. */
     public void createLogs(List<NewLog> wanted, Executor threads) {
+        if (diskSpace.full()) {
+            // A new partition that has no room for its files is reported by its creation.
+            wanted.forEach(log -> log.mayDefer &= deferredLogs.contains(log.name));
+        }
         new LogCreator(
                         store,
                         directories,

@@ -297,6 +297,18 @@ class DeferredFilesTest {
     }
 
     @Test
+    void aDiskThatIsKnownToBeFullDefersOnlyTheFilesOfListedPartitions() throws IOException {
+        create();
+        disk.stop(Crash.PROCESS);
+        var _ = disk.directory.diskSpace().shareOf("new").exhausted();
+
+        create("new", ID, 2);
+
+        assertThat(disk.store.exists(DIRECTORY)).isFalse();
+        assertThat(disk.store.exists(ROOT.resolve("new-1"))).isTrue();
+    }
+
+    @Test
     void aCorruptListKeepsTheJournalAndIsReportedAsALoss() throws IOException {
         produce(create());
         disk.store.flipBit(LIST, 20, 1);
