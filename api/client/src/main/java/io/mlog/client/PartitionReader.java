@@ -182,7 +182,7 @@ final class PartitionReader implements IdleReaders.Reader {
         }
         if (response != null && response.nextOffset() > nextOffset) {
             nextOffset = response.nextOffset();
-            caughtUp = nextOffset >= response.highWatermark();
+            caughtUp = response.highWatermark() >= 0 && nextOffset >= response.highWatermark();
             woken = false;
             ahead++;
             idlePauseMs = MAX_PAUSE_MS;

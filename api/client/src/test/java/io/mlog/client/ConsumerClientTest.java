@@ -138,6 +138,19 @@ class ConsumerClientTest {
         }
     }
 
+    @Test
+    void aPartitionIsNotIdleJustBecauseItsHighWatermarkIsUnknown() {
+        logs.topic("wide", 300).knowsHighWatermark = false;
+        logs.append(new TopicPartition("wide", 7), "a", "b");
+        var nothing = new Verdict.Answer(new AwaitRecords.Response(List.of()));
+        broker.script(
+                request -> request instanceof AwaitRecords.Request ? nothing : new Verdict.Serve());
+        try (ConsumerClient consumer =
+                consumer(config -> config.topic("wide").fetchMaxRecords(1))) {
+            assertThat(values(take(consumer, 2))).containsExactly("a", "b");
+        }
+    }
+
     private int awaitedPartitions() {
         return broker.received(AwaitRecords.Request.class).stream()
                 .mapToInt(request -> request.partitions().size())

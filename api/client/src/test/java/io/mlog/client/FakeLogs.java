@@ -49,6 +49,7 @@ final class FakeLogs {
     private final Map<TopicPartition, HostPort> leaders = new HashMap<>();
     private final Map<String, Long> committed = new HashMap<>();
     private long nextProducerId = 1000;
+    volatile boolean knowsHighWatermark = true;
 
     private static final class Log {
         private final List<NewRecord> records = new ArrayList<>();
@@ -262,7 +263,8 @@ final class FakeLogs {
                     new FetchedRecord(
                             offset, 1000 + offset, record.key(), value, record.headers()));
         }
-        return new FetchBatch.Response(entries, to, end, log.start, Optional.of(log.topicId));
+        return new FetchBatch.Response(
+                entries, to, knowsHighWatermark ? end : -1, log.start, Optional.of(log.topicId));
     }
 
     private RpcResponse fetch(Fetch.Request request) {

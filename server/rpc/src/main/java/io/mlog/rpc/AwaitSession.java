@@ -193,7 +193,8 @@ final class AwaitSession {
                 isolation == Isolation.READ_COMMITTED
                         ? result.lastStableOffset()
                         : result.highWatermark();
-        return result.error() != ErrorCode.NONE || offset < end;
+        // A new leader serves committed records before it reports a high watermark (R8).
+        return result.error() != ErrorCode.NONE || offset < end || result.records().sizeBytes() > 0;
     }
 
     private void respond(Call call, List<TopicPartition> ready) {

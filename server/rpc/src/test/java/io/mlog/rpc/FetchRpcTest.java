@@ -8,6 +8,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.ErrorResponse;
@@ -16,6 +17,7 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.NewRecord;
+import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.records.BatchHeader;
@@ -93,6 +95,16 @@ class FetchRpcTest {
         assertThat(found.entries().getLast().offset()).isEqualTo(32);
         assertThat(found.nextOffset()).isEqualTo(33);
         assertThat(found.highWatermark()).isEqualTo(100);
+    }
+
+    @Test
+    void awaitedRecordsAreReadyBeforeANewLeaderKnowsItsHighWatermark() throws Exception {
+        fill(10, 10, "none");
+        rpc.broker.records.knowsHighWatermark = false;
+        List<PartitionOffset> awaited = List.of(new PartitionOffset("t", 0, 5));
+
+        assertThat(rpc.call(new AwaitRecords.Request(true, awaited, 0, false, false)))
+                .isEqualTo(new AwaitRecords.Response(List.of(new TopicPartition("t", 0))));
     }
 
     @Test

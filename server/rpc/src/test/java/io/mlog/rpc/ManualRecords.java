@@ -38,6 +38,7 @@ final class ManualRecords implements RecordService {
     final List<Runnable> waitingProduces = new CopyOnWriteArrayList<>();
     final AtomicInteger cancelled = new AtomicInteger();
     volatile boolean parkAll;
+    volatile boolean knowsHighWatermark = true;
     volatile ErrorCode produceError = ErrorCode.NONE;
 
     ManualLog log(String topic, int partition) {
@@ -119,12 +120,9 @@ final class ManualRecords implements RecordService {
     }
 
     PartitionFetched found(FetchCommand.PartitionFetch wanted, ManualLog log) {
+        long end = knowsHighWatermark ? log.endOffset() : -1;
         return PartitionFetched.found(
-                wanted.partition(),
-                log.endOffset(),
-                log.endOffset(),
-                0,
-                log.slice(wanted.offset(), wanted.maxBytes()));
+                wanted.partition(), end, end, 0, log.slice(wanted.offset(), wanted.maxBytes()));
     }
 
     @Override
