@@ -67,6 +67,11 @@ record DeferredRecovery(
         return store.exists(list.directory(name));
     }
 
+    boolean hasSegments(PartitionName name) throws IOException {
+        Path directory = list.directory(name);
+        return store.isDirectory(directory) && !SegmentFiles.list(store, directory, "").isEmpty();
+    }
+
     FoundPartition partition(PartitionName name) {
         return new FoundPartition(name.topicPartition(), name.topicId(), list.directory(name));
     }

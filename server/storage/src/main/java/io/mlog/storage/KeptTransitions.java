@@ -122,7 +122,8 @@ public final class KeptTransitions {
                         false),
                 deferred.list().contains(partition.name())
                         && !deferred.hasDirectory(partition.name())
-                        && replay.endOffset(partition.name()) == 0);
+                        && replay.endOffset(partition.name()) == 0
+                        && checkpoints.savedHighWatermark(partition.name()) == 0);
     }
 
     /** Makes a closed log a kept directory, durably. */
@@ -153,6 +154,9 @@ public final class KeptTransitions {
                 directories.fill(log.partition().directory(), name, false);
             } else {
                 replay.makeDurable(log.partition());
+                if (!deferred.hasSegments(name)) {
+                    deferred.createFirstSegment(name); // So the missing records count as lost.
+                }
                 deferred.makeDurable(name);
             }
         }
