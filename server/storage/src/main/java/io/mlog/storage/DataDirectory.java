@@ -397,7 +397,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private LogContext context(FoundPartition partition) {
-        return context(partition, store);
+        return context(partition, deferredLogs.storeFor(partition.name()));
     }
 
     private LogContext context(FoundPartition partition, FileStore files) {

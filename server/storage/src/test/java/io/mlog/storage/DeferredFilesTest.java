@@ -244,6 +244,41 @@ class DeferredFilesTest {
     }
 
     @Test
+    void aDeletionOnAFullDiskReclaimsSpaceForTheBufferedRecords() throws IOException {
+        PartitionLog log = produce(create());
+        disk.faults().capacityBytes(disk.store.usedBytes());
+        disk.directory.diskSpace().reclaimBy(_ -> {
+            disk.faults().capacityBytes(Long.MAX_VALUE);
+            return true;
+        });
+
+        assertThat(keep(disk.directory.keptTransitions().close(log, 1, 0)).endOffset()).isOne();
+    }
+
+    @Test
+    void aKeptLogWhoseRecordsCouldNotBeWrittenReportsTheLoss() throws IOException {
+        PartitionLog log = produce(create());
+        disk.faults().capacityBytes(disk.store.usedBytes());
+
+        KeptLog kept = keep(disk.directory.keptTransitions().close(log, 1, 0));
+
+        assertThat(kept.endOffset()).isZero();
+        assertThat(kept.committedOffset()).isOne();
+    }
+
+    @Test
+    void aLostDirectoryOfADeletedTopicIsNotKeptAsAnEmptyLog() throws IOException {
+        create().append(Batches.batch(0, Disk.value(0)), 0, 0);
+        disk.directory.writeCheckpoints(Map.of(FIRST, 1L));
+        disk.store.deleteTree(DIRECTORY);
+        disk.stop(Crash.PROCESS);
+
+        FoundPartition lost = disk.directory.withoutFiles().getFirst();
+
+        assertThat(keep(disk.directory.keptTransitions().closed(lost)).committedOffset()).isOne();
+    }
+
+    @Test
     void noReplayPutsADeletedFirstSegmentBeforeTheLaterOnes() throws IOException {
         PartitionLog log = produce(create());
         append(log);
@@ -251,6 +286,22 @@ class DeferredFilesTest {
         log.append(Batches.batch(0, Disk.value(2)), 0, 0);
         log.advanceLogStart(2);
         log.reapDeleted();
+
+        assertThat(restart(Crash.PROCESS)).isEqualTo(Disk.expected(2, 3));
+    }
+
+    @Test
+    void aRecoveredLogThatIsStillListedSurvivesRetentionAndASecondCrash() throws IOException {
+        PartitionLog log = produce(create("new", ID, 2).getFirst());
+        append(log);
+        log.roll();
+        log.append(Batches.batch(0, Disk.value(2)), 0, 0);
+        disk.stop(Crash.PROCESS);
+        disk.faults().failWrites(path -> path.toString().startsWith(LIST.toString()), 0);
+        PartitionLog recovered = ((OpenedLog.Ready) open().getFirst()).log();
+        disk.faults().failWrites(_ -> false, 0);
+        recovered.advanceLogStart(2);
+        recovered.reapDeleted();
 
         assertThat(restart(Crash.PROCESS)).isEqualTo(Disk.expected(2, 3));
     }
@@ -367,6 +418,13 @@ class DeferredFilesTest {
         append(log);
         assertThat(journaled.flush(log)).isTrue();
         return log;
+    }
+
+    /** Keeps the log of {@link #FIRST} on a disk that has space again. */
+    private KeptLog keep(KeptTransitions.Closed log) throws IOException {
+        disk.faults().capacityBytes(Long.MAX_VALUE);
+        disk.directory.keptTransitions().keep(log);
+        return disk.directory.kept().describe(new TopicIdPartition(ID, 0));
     }
 
     private void checkpoint() {

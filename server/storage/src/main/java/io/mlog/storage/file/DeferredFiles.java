@@ -51,8 +51,16 @@ public final class DeferredFiles implements FileStore {
         this.segmentPath = segmentPath;
     }
 
+    /** The store of a log whose recovery makes its files durable, but may leave it listed. */
+    static DeferredFiles recovered(FileStore store, DeferredLogs list, PartitionName name) {
+        // No file has the directory's path, so every segment is opened directly.
+        DeferredFiles files = new DeferredFiles(store, list, name, list.directory(name));
+        files.durable = true;
+        return files;
+    }
+
     public boolean isAbsent() {
-        return segment == null;
+        return segment == null && !durable;
     }
 
     public boolean isDurable() {
@@ -66,9 +74,12 @@ public final class DeferredFiles implements FileStore {
 
     /** Makes the directory and its two files durable, but not the latest records. */
     public void makeDurable() throws IOException {
-        if (durable) {
-            return;
+        if (!durable) {
+            syncFiles();
         }
+    }
+
+    private void syncFiles() throws IOException {
         StoreFile first = created();
         try {
             if (!segmentForced) {
@@ -100,7 +111,9 @@ public final class DeferredFiles implements FileStore {
 
     /** Creates the files unless they exist. May be repeated after a failure. */
     void create() throws IOException {
-        var _ = created();
+        if (isAbsent()) {
+            var _ = created();
+        }
     }
 
     private StoreFile created() throws IOException {
@@ -191,7 +204,7 @@ public final class DeferredFiles implements FileStore {
         if (durable || !path.equals(directory)) {
             store.syncDirectory(path);
         } else {
-            makeDurable();
+            syncFiles();
         }
     }
 

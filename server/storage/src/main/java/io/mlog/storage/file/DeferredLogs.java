@@ -146,6 +146,14 @@ public final class DeferredLogs {
         return files;
     }
 
+    /**
+     * The store for opening an existing log. A full disk can keep a recovered log in the file, so
+     * it needs the same precautions as a new one.
+     */
+    public FileStore storeFor(PartitionName name) {
+        return mayBeSaved(name) ? DeferredFiles.recovered(store, this, name) : store;
+    }
+
     /** Ensures that the log creates no directory from now on. It stays listed. */
     public void close(PartitionName name) {
         Entry entry = entry(name);

@@ -43,7 +43,7 @@ final class LogFlush {
     private volatile LeaderEpochs savedEpochs;
     private volatile boolean epochsAreSaved;
 
-    /** Null unless this process has created the log without files. */
+    /** Null unless the log was in the list of deferred logs when it was opened. */
     private final @Nullable DeferredFiles deferred;
 
     private volatile LongPredicate entriesEndBefore = _ -> false;
