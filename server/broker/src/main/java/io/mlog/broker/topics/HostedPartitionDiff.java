@@ -2,6 +2,7 @@ package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.PartitionView;
@@ -102,7 +103,17 @@ final class HostedPartitionDiff {
         defaults = present;
         acted = image;
         store.follow(image);
-        carryOut(backlog.begin(before, image.appliedIndex(), work));
+        int stepLogs =
+                delta.gone().isEmpty() && startWithoutFiles(image, changed.keySet())
+                        ? LogBacklog.STEP_LOGS_WITHOUT_FILES
+                        : LogBacklog.STEP_LOGS;
+        carryOut(backlog.begin(before, image.appliedIndex(), work, stepLogs));
+    }
+
+    private static boolean startWithoutFiles(MetadataImage image, Set<TopicImage> topics) {
+        return image.level() >= MetadataLevel.DEFERRED_FILES
+                && topics.stream()
+                        .noneMatch(topic -> image.kept().returned().containsKey(topic.id()));
     }
 
     LogBacklog backlog() {

@@ -14,14 +14,19 @@ final class LogBacklog {
     /** Most logs in one step. A leader change waits for at most one step. */
     static final int STEP_LOGS = 64;
 
+    /** Most logs in a step that touches no log's files. */
+    static final int STEP_LOGS_WITHOUT_FILES = 512;
+
     /** The remaining work for the commands after {@code afterIndex}, up to {@code lastIndex}. */
-    private record Change(long afterIndex, long lastIndex, List<TopicPartition> names, int done) {}
+    private record Change(
+            long afterIndex, long lastIndex, List<TopicPartition> names, int stepLogs, int done) {}
 
     private final Deque<Change> changes = new ArrayDeque<>();
 
     /** Adds the work for these commands, and returns its first step. */
-    List<TopicPartition> begin(long afterIndex, long lastIndex, List<TopicPartition> names) {
-        return step(new Change(afterIndex, lastIndex, names, 0));
+    List<TopicPartition> begin(
+            long afterIndex, long lastIndex, List<TopicPartition> names, int stepLogs) {
+        return step(new Change(afterIndex, lastIndex, names, stepLogs, 0));
     }
 
     /** Takes the next step; the backlog must not be empty. */
@@ -30,9 +35,15 @@ final class LogBacklog {
     }
 
     private List<TopicPartition> step(Change change) {
-        int end = Math.min(change.names.size(), change.done + STEP_LOGS);
+        int end = Math.min(change.names.size(), change.done + change.stepLogs);
         if (end < change.names.size()) {
-            changes.add(new Change(change.afterIndex, change.lastIndex, change.names, end));
+            changes.add(
+                    new Change(
+                            change.afterIndex,
+                            change.lastIndex,
+                            change.names,
+                            change.stepLogs,
+                            end));
         }
         return change.names.subList(change.done, end);
     }

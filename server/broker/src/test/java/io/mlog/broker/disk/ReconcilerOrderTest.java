@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class ReconcilerOrderTest extends OneOfThreeBrokers {
-    private static final int MANY = 500;
+    private static final int MANY = 3000;
     private static final TopicId LARGE_ID = new TopicId(2, 2);
     private static final TopicPartition LAST = new TopicPartition("large", MANY - 1);
 
@@ -77,7 +77,7 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
         createLarge();
 
         assertThat(counts.getFirst()).isCompletedWithValue(MANY + 1);
-        assertThat(counts.get(1)).isCompletedWithValue(64);
+        assertThat(counts.get(1)).isCompletedWithValue(512);
         assertThat(counts.getLast()).isCompletedWithValueMatching(count -> count < MANY / 2);
     }
 

@@ -210,7 +210,9 @@ public final class DeferredFiles implements FileStore {
 
     @Override
     public void delete(Path path) throws IOException {
-        store.delete(path);
+        if (!isAbsent()) {
+            store.delete(path);
+        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.mlog.storage.segment;
 
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,22 +10,31 @@ import org.jspecify.annotations.Nullable;
 public final class Boundaries {
     private static final int SLOTS = 16;
 
-    /** Null while empty, as it is for most closed segments. */
-    private volatile @Nullable AtomicReferenceArray<@Nullable BatchBoundary> slots;
+    /**
+     * Null while empty, as it is for most closed segments. A slot has the low 32 bits of an offset,
+     * which are unique in a segment, and the position plus 1. Objects would live just long enough
+     * for the garbage collector to copy them.
+     */
+    private volatile @Nullable AtomicLongArray slots;
 
+    /** The boundary at an offset of this segment, if it is known. */
     @Nullable BatchBoundary at(long offset) {
-        var present = slots;
-        BatchBoundary boundary = present == null ? null : present.get(slot(offset));
-        return boundary != null && boundary.offset() == offset ? boundary : null;
+        AtomicLongArray present = slots;
+        long known = present == null ? 0 : present.get(slot(offset));
+        return known != 0 && (int) (known >>> Integer.SIZE) == (int) offset
+                ? new BatchBoundary(offset, (int) known - 1)
+                : null;
     }
 
     public void remember(BatchBoundary boundary) {
-        var present = slots;
+        AtomicLongArray present = slots;
         if (present == null) {
-            present = new AtomicReferenceArray<@Nullable BatchBoundary>(SLOTS);
+            present = new AtomicLongArray(SLOTS);
             slots = present;
         }
-        present.setRelease(slot(boundary.offset()), boundary);
+        present.setRelease(
+                slot(boundary.offset()),
+                (boundary.offset() << Integer.SIZE) | (boundary.position() + 1L));
     }
 
     void clear() {

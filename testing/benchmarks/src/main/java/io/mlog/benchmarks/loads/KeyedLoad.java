@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * never flushed, because the size of its batches depends on whether its buffer is full.
  */
 public record KeyedLoad(int partitions) {
-    public static final double WARM_UP_SECONDS = 30;
-    public static final double MEASURED_SECONDS = 15;
+    public static final double WARM_UP_SECONDS = 40;
+    public static final double MEASURED_SECONDS = 20;
 
     private static final String TOPIC = "keyed";
     private static final int VALUE_BYTES = 200;
