@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * it. They are queued while the lock is held and run after its release, in order, by one thread at
  * a time.
  *
- * <p>The number of requests waiting in the partition bounds the queue. Guarded by its own
- * monitor, which is not held while an action runs.
+ * <p>The number of requests waiting in the partition bounds the queue. Guarded by its own monitor,
+ * which is not held while an action runs.
  */
 final class DeferredActions {
     /** Null while empty, so that the usual check reads no other object. */

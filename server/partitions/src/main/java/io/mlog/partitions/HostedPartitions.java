@@ -90,8 +90,8 @@ public final class HostedPartitions {
     }
 
     /**
-     * Runs the periodic work of the partitions that have some: see {@link Partition#tick}. One thread
-     * calls it every 500 ms.
+     * Runs the periodic work of the partitions that have some: see {@link Partition#tick}. One
+     * thread calls it every 500 ms.
      *
      * @param unsound whether a log may be offline or damaged
      * @return the number of partitions that were visited

@@ -133,7 +133,7 @@ final class LeaderReplica implements Role {
 
     /** See {@link io.mlog.partitions.flush.Prefetchable#prefetch}. Any thread. */
     long prefetch() {
-        return (produces.full() ? 1 : 0) + (leadership.hasFollowers() ? 1 : 0);
+        return (produces.full() ? 1L : 0) + (leadership.hasFollowers() ? 1 : 0);
     }
 
     boolean hasFollowers() {

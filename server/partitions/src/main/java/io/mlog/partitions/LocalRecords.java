@@ -267,7 +267,8 @@ public final class LocalRecords implements RecordService {
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
         boolean keyed = settings.topic().compact();
-        Optional<BadRecords> bad = RecordsCheck.produced(part.batches(), limits, keyed, nowMs, room);
+        Optional<BadRecords> bad =
+                RecordsCheck.produced(part.batches(), limits, keyed, nowMs, room);
         OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
         return laterMs.isPresent()
                 ? RecordsCheck.produced(part.batches(), limits, keyed, laterMs.getAsLong(), room)

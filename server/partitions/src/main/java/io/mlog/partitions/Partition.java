@@ -60,13 +60,7 @@ public final class Partition implements FetchTarget, Prefetchable {
             PartitionContext context) {
         this.replica =
                 new ReplicaState(
-                        name,
-                        topicId,
-                        log,
-                        producers,
-                        settings,
-                        storedHighWatermark,
-                        context);
+                        name, topicId, log, producers, settings, storedHighWatermark, context);
         this.reader = new ReplicaReader(replica);
         this.writer = new PartitionWriter(replica);
         this.maintenance = replica.maintenance();

@@ -323,8 +323,9 @@ public final class TieredLog {
     }
 
     /**
-     * Runs {@code listener} at the next change of the committed offsets, the role, the config or the
-     * missing objects, and when the replica stops. It replaces an earlier listener, and must not block.
+     * Runs {@code listener} at the next change of the committed offsets, the role, the config or
+     * the missing objects, and when the replica stops. It replaces an earlier listener, and must
+     * not block.
      */
     public void whenChanged(Runnable listener) {
         replica.whenChanged(listener);

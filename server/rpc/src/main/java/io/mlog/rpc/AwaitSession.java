@@ -161,10 +161,13 @@ final class AwaitSession {
         // The end of the connection closes the marks, which ends this wait.
         var _ =
                 services.records()
-                        .fetch(command, results -> {
-                            results.forEach(each -> each.records().release());
-                            waiting.call.execute(() -> fetched(visit, results, waiting.call));
-                        });
+                        .fetch(
+                                command,
+                                results -> {
+                                    results.forEach(each -> each.records().release());
+                                    waiting.call.execute(
+                                            () -> fetched(visit, results, waiting.call));
+                                });
     }
 
     private void fetched(FetchMarks.Visit visit, List<PartitionFetched> results, Call call) {

@@ -105,7 +105,8 @@ public final class DataDirectory implements AutoCloseable {
         this.directories = new PartitionDirectories(store, root);
         metadata.repair(lost);
         this.children = store.list(root);
-        boolean fresh = !directories.any(children) && !store.exists(root.resolve(DeferredLogs.FILE));
+        boolean fresh =
+                !directories.any(children) && !store.exists(root.resolve(DeferredLogs.FILE));
         this.identity = metadata.identity(random, !fresh);
         boolean wasSynced = metadata.wasSynced();
         this.previousBootEpoch = metadata.lastBootEpoch();

@@ -133,9 +133,8 @@ public final class DirectoryMetadata {
                 save(
                         new Identity(FORMAT, was.directoryId(), was.clusterId(), was.nodeId())
                                 .withJournal(
-                                        store.exists(
-                                                new JournalDirectory(store, root).stateFile()),
-                                    store.exists(root.resolve(DeferredLogs.FILE))));
+                                        store.exists(new JournalDirectory(store, root).stateFile()),
+                                        store.exists(root.resolve(DeferredLogs.FILE))));
             }
             return known.isPresent();
         }

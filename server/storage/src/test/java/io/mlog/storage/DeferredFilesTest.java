@@ -247,10 +247,12 @@ class DeferredFilesTest {
     void aDeletionOnAFullDiskReclaimsSpaceForTheBufferedRecords() throws IOException {
         PartitionLog log = produce(create());
         disk.faults().capacityBytes(disk.store.usedBytes());
-        disk.directory.diskSpace().reclaimBy(_ -> {
-            disk.faults().capacityBytes(Long.MAX_VALUE);
-            return true;
-        });
+        disk.directory
+                .diskSpace()
+                .reclaimBy(_ -> {
+                    disk.faults().capacityBytes(Long.MAX_VALUE);
+                    return true;
+                });
 
         assertThat(keep(disk.directory.keptTransitions().close(log, 1, 0)).endOffset()).isOne();
     }

@@ -40,7 +40,9 @@ class WideConsumerTest {
             try (ConsumerClient consumer = ConsumerClient.connect(config.build())) {
                 assertThat(consumer.poll(Duration.ZERO)).isEmpty();
                 Await.until(
-                        LIMIT, "the first fetches", () -> count(broker, "FetchBatch") >= PARTITIONS);
+                        LIMIT,
+                        "the first fetches",
+                        () -> count(broker, "FetchBatch") >= PARTITIONS);
                 long waits = count(broker, "AwaitRecords");
                 Await.until(LIMIT, "idle waits", () -> count(broker, "AwaitRecords") > waits + 2);
                 long fetches = count(broker, "FetchBatch");

@@ -130,9 +130,8 @@ final class PartitionFetches {
      * still creating a large topic rejects thousands at once.
      */
     private void pauseFailed() {
-        failed.forEach(
-                (failures, partitions) ->
-                        pause(partitions, limits.partitionPauses().delayMs(failures, random)));
+        failed.forEach((failures, partitions) ->
+                pause(partitions, limits.partitionPauses().delayMs(failures, random)));
         failed.clear();
     }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * append. Ids and times are stored as differences from those of the first producer, and fields that
  * have their default value are left out. Owned by {@link ProducerStates}.
  *
- * <p>A producer that appends repeatedly keeps its place at the end, so its entry is packed again only
- * when the table is needed for something else.
+ * <p>A producer that appends repeatedly keeps its place at the end, so its entry is packed again
+ * only when the table is needed for something else.
  */
 final class ProducerTable {
     /** The objects of a table, with one unpacked entry. */
@@ -62,9 +62,7 @@ final class ProducerTable {
     /** See {@link ProducerStates#prefetch}. The arrays are final, so they are safe to read. */
     long prefetch() {
         ProducerEntry entry = recent;
-        return entry == null
-                ? 0
-                : entry.baseOffsets[0] + entry.baseSequences[0] + entry.counts[0];
+        return entry == null ? 0 : entry.baseOffsets[0] + entry.baseSequences[0] + entry.counts[0];
     }
 
     /** Whether {@link #evictIdle} may find a producer that last appended before that time. */

@@ -22,7 +22,9 @@ public final class FetchHeartbeat {
         return renewedMs;
     }
 
-    /** Whether the last renewal is recent. After a step of the clock in either direction, it is not. */
+    /**
+     * Whether the last renewal is recent. After a step of the clock in either direction, it is not.
+     */
     public boolean isWithin(long maxAgeMs, long nowMs) {
         return Math.abs(nowMs - renewedMs) < maxAgeMs;
     }

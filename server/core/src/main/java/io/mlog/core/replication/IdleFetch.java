@@ -28,8 +28,8 @@ public final class IdleFetch {
     }
 
     /**
-     * Ends the renewals. The session calls this when the log grows, the leadership ends or the fetch
-     * is replaced. Idempotent.
+     * Ends the renewals. The session calls this when the log grows, the leadership ends or the
+     * fetch is replaced. Idempotent.
      */
     public void end() {
         if (lastRenewedMs.compareAndSet(PENDING, heartbeat.renewedMs())) {

@@ -251,8 +251,9 @@ public final class LeaderState {
     }
 
     /**
-     * After a {@link #tick}: whether further ticks change nothing until an idle fetch ends, a session
-     * is no longer alive, the controller is silent, or the metadata or the avoided brokers change.
+     * After a {@link #tick}: whether further ticks change nothing until an idle fetch ends, a
+     * session is no longer alive, the controller is silent, or the metadata or the avoided brokers
+     * change.
      */
     public boolean rests(Predicate<FetchHeartbeat> alive) {
         if (proposalOpen || !avoided.isEmpty()) {
@@ -269,7 +270,8 @@ public final class LeaderState {
     /** The proposal to send, once. */
     public Optional<IsrProposal> proposal() {
         Optional<IsrProposal> taken = toSend;
-        if (taken.isPresent()) { // Storing a reference makes the garbage collector scan this object.
+        if (taken
+                .isPresent()) { // Storing a reference makes the garbage collector scan this object.
             toSend = Optional.empty();
         }
         return taken;

@@ -81,9 +81,6 @@ public final class WaitingProduces<T> {
 
     /** Takes out, in order, the requests whose records are all below {@code highWatermark}. */
     public List<T> release(long highWatermark) {
-        if (first == null || first.endOffset > highWatermark) {
-            return List.of();
-        }
         List<T> released = new ArrayList<>(1);
         while (first != null && first.endOffset <= highWatermark) {
             released.add(remove(null, first));

@@ -139,8 +139,8 @@ public final class FetchSessions {
     }
 
     /**
-     * HTTP followers may borrow the other half of the loan, and the sessions of AwaitRecords use the
-     * same share. The result is negative if they leave less than the share.
+     * HTTP followers may borrow the other half of the loan, and the sessions of AwaitRecords use
+     * the same share. The result is negative if they leave less than the share.
      */
     private static long borrowable(MemoryBudget memory) {
         MemoryKind kind = MemoryKind.FETCH_SESSIONS;

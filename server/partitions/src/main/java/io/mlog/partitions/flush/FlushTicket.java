@@ -41,8 +41,7 @@ public final class FlushTicket {
 
     void begin() {
         if (!STATE.compareAndSet(this, QUEUED, RUNNING)) {
-            throw new IllegalStateException(
-                    "a flush began that was not queued: state " + state);
+            throw new IllegalStateException("a flush began that was not queued: state " + state);
         }
     }
 
@@ -52,8 +51,7 @@ public final class FlushTicket {
             return false;
         }
         if (!STATE.compareAndSet(this, AGAIN, QUEUED)) {
-            throw new IllegalStateException(
-                    "a flush ended that was not running: state " + state);
+            throw new IllegalStateException("a flush ended that was not running: state " + state);
         }
         return true;
     }

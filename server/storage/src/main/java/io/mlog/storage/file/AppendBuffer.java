@@ -131,7 +131,7 @@ public final class AppendBuffer {
             int at = (int) address & (pageBytes - 1);
             ByteBuffer page = Objects.requireNonNull(pages[slot(address)]);
             page.putLong(at, previous).putInt(at + POSITION, position).putInt(at + SIZE, size);
-            source.get(from, page.array(), at + HEADER_BYTES, size);
+            page.put(at + HEADER_BYTES, source, from, size);
             end = address + HEADER_BYTES + size;
             if (first != null) {
                 unwritten.put(first, address);
@@ -211,7 +211,7 @@ public final class AppendBuffer {
             if (from < missingEnd) {
                 target.put(
                         target.position() + from - position,
-                        page.array(),
+                        page,
                         at + HEADER_BYTES + from - first,
                         missingEnd - from);
                 missingEnd = from;

@@ -79,9 +79,9 @@ final class LogFlush {
     }
 
     /**
-     * Makes deferred files durable. A replay that creates the
-     * files again restores only the journal's entries. So it must be ruled out before records
-     * beyond these entries, up to {@code endOffset}, count as durable.
+     * Makes deferred files durable. A replay that creates the files again restores only the
+     * journal's entries. So it must be ruled out before records beyond these entries, up to {@code
+     * endOffset}, count as durable.
      */
     private void settleFiles(long endOffset) throws IOException {
         if (deferred != null) {
@@ -235,8 +235,8 @@ final class LogFlush {
     }
 
     /**
-     * As {@link #flush}, but a new log may keep using the journal for the flushed records until
-     * the checkpoint ends. One write of the list of deferred logs then serves all logs.
+     * As {@link #flush}, but a new log may keep using the journal for the flushed records until the
+     * checkpoint ends. One write of the list of deferred logs then serves all logs.
      */
     long flushForCheckpoint() {
         lock.lock();

@@ -52,7 +52,9 @@ public record LogContext(
         void lowerTo(long offset) throws IOException;
     }
 
-    /** The store, if the log was in the list of deferred logs when it was opened; otherwise null. */
+    /**
+     * The store, if the log was in the list of deferred logs when it was opened; otherwise null.
+     */
     public @Nullable DeferredFiles deferredFiles() {
         return store instanceof DeferredFiles files ? files : null;
     }

@@ -34,7 +34,7 @@ public final class SegmentSearch {
         if (offset == end.offset()) {
             return end;
         }
-        BatchBoundary met = known.at(offset);
+        BatchBoundary met = offset < segment.baseOffset() ? null : known.at(offset);
         if (met != null && met.position() <= end.position()) {
             return met;
         }

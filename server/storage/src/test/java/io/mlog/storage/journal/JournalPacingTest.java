@@ -165,9 +165,8 @@ class JournalPacingTest {
     private JournaledDisk journaled(long maxBytes) throws IOException {
         Disk disk = Disk.with(JournaledDisk.LARGE);
         disk.faults()
-                .onWriteback(
-                        (file, position, bytes) ->
-                                started.add(new Writeback(file, position + bytes)));
+                .onWriteback((file, position, bytes) ->
+                        started.add(new Writeback(file, position + bytes)));
         return new JournaledDisk(disk, maxBytes);
     }
 

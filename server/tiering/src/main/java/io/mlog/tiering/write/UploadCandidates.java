@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * Chooses the partitions that the {@link Uploader} visits in a tick: those with unfinished work,
- * those that have changed, and a few others in turn. The turns find what no event announces, such as
- * expired objects. Owned by the uploader's thread.
+ * those that have changed, and a few others in turn. The turns find what no event announces, such
+ * as expired objects. Owned by the uploader's thread.
  */
 final class UploadCandidates {
     /** With no more partitions than this, every tick visits all. */

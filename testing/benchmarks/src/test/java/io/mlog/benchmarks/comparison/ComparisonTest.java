@@ -105,8 +105,7 @@ class ComparisonTest {
                 .containsOnlyOnce("## Hardware and method")
                 .doesNotContain("777");
         assertThat(Files.readString(readme))
-                .contains(
-                        "| Idle memory, MiB | 888 | 222 |", "## Guarantees", "## Documentation")
+                .contains("| Idle memory, MiB | 888 | 222 |", "## Guarantees", "## Documentation")
                 .containsOnlyOnce("| Idle memory, MiB |");
     }
 

@@ -81,11 +81,16 @@ final class RecordRoutesTest {
         Pattern waits =
                 Pattern.compile("mlog_request_seconds_count\\{kind=\"AwaitRecords\"[^}]*} [1-9]");
         try (Web.Events events = web.follow(Web.records("shared-wait", ""))) {
-            Await.eventually("a shared wait", () -> waits.matcher(web.get("/metrics").body()).find());
+            Await.eventually(
+                    "a shared wait", () -> waits.matcher(web.get("/metrics").body()).find());
 
             List<String> sent = IntStream.range(0, partitions).mapToObj(String::valueOf).toList();
             for (String each : sent) {
-                web.post(Web.records("shared-wait", "partition=" + each), each, "content-type", "text/plain")
+                web.post(
+                                Web.records("shared-wait", "partition=" + each),
+                                each,
+                                "content-type",
+                                "text/plain")
                         .expect(200);
             }
 
