@@ -135,7 +135,9 @@ public final class DataDirectory implements AutoCloseable {
                         this::retire);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);
-        boolean knowsDeferredLogs = deferred.start(checkpoints);
+        boolean knowsDeferredLogs =
+                deferred.start(
+                        checkpoints, identity.format() == DirectoryMetadata.DEFERRING_FORMAT);
         if (identity.hasJournal()) {
             replay.run(knowsDeferredLogs);
         } else {

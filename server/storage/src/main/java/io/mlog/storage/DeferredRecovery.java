@@ -27,10 +27,17 @@ record DeferredRecovery(
     /**
      * Reads the list, removes its outdated entries, and completes the directories that exist.
      *
-     * @return false if the list is corrupt
+     * @param mustExist whether the previous process has written the list
+     * @return false if the list is corrupt or lost
      */
-    boolean start(Checkpoints checkpoints) throws IOException {
+    boolean start(Checkpoints checkpoints, boolean mustExist) throws IOException {
         CheckedFile.completeReplace(store, root.resolve(DeferredLogs.FILE), FileKind.DEFERRED_LOGS);
+        if (mustExist && !store.exists(root.resolve(DeferredLogs.FILE))) {
+            LOG.error(
+                    "{} is missing, so the journal is replayed only into partitions that have a directory",
+                    root.resolve(DeferredLogs.FILE));
+            return false;
+        }
         try {
             list.read();
         } catch (DamagedFileException | UnreadableFileException e) {

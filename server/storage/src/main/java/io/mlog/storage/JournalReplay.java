@@ -106,7 +106,7 @@ final class JournalReplay {
      * Replays the journal and hands it over to {@link Journal}. A partition that cannot be written
      * does not affect the others.
      *
-     * @param knowsDeferredLogs false if their list is corrupt
+     * @param knowsDeferredLogs false if their list is corrupt or lost
      * @throws IOException if the journal cannot be read
      */
     synchronized void run(boolean knowsDeferredLogs) throws IOException {

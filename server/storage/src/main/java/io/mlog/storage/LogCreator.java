@@ -52,8 +52,8 @@ record LogCreator(
         List<PartitionName> names = logs.stream().map(log -> log.name).toList();
         try {
             DescriptorWait.run(() -> {
-                beforeDeferring.run();
                 deferred.saveAdded(names);
+                beforeDeferring.run();
             });
             logs.forEach(log -> attempt(log, this::open));
         } catch (IOException e) {

@@ -8,7 +8,9 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DeferredLogs;
+import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.journal.Journal;
@@ -82,7 +84,7 @@ class DeferredFilesTest {
         checkpoint();
 
         assertThat(synced).filteredOn(ROOT::equals).as("logs, points, list").hasSize(3);
-        assertThat(disk.store.exists(LIST)).isFalse();
+        assertThat(listed()).isEmpty();
         assertThat(logs).allMatch(log -> log.flushedOffset() == 2);
         assertThat(restart(Crash.POWER)).isEqualTo(Disk.expected(0, 2));
     }
@@ -107,7 +109,7 @@ class DeferredFilesTest {
                     journaled.after(phase * 200L);
                 }
                 checkpoint();
-                assertThat(disk.faults().hasBroken() || !disk.store.exists(LIST)).isTrue();
+                assertThat(disk.faults().hasBroken() || listed().isEmpty()).isTrue();
             } catch (IOException | MlogException failure) {
                 assertThat(disk.faults().hasBroken()).as(failure.toString()).isTrue();
             }
@@ -371,6 +373,15 @@ class DeferredFilesTest {
     }
 
     @Test
+    void aMissingListKeepsTheJournalAndIsReportedAsALoss() throws IOException {
+        produce(create());
+        disk.store.delete(LIST);
+
+        assertThat(restart(Crash.PROCESS)).isEmpty();
+        assertThat(disk.directory.hadCorruptJournal()).isTrue();
+    }
+
+    @Test
     void earlierReleasesRejectAJournalThatMayHaveRecordsWithoutFiles() throws IOException {
         assertThat(journaled.format()).isEqualTo(DirectoryMetadata.JOURNAL_FORMAT);
         create();
@@ -458,5 +469,9 @@ class DeferredFilesTest {
         assertThat(log.damages()).isEmpty();
         disk.log = log;
         return disk.readAll();
+    }
+
+    private List<PartitionName> listed() throws IOException {
+        return DeferredLogs.decode(CheckedFile.read(disk.store, LIST, FileKind.DEFERRED_LOGS));
     }
 }

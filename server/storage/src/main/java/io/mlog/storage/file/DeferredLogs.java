@@ -235,12 +235,7 @@ public final class DeferredLogs {
     }
 
     private void replaceFile(List<PartitionName> names) throws IOException {
-        if (names.isEmpty()) {
-            store.delete(root.resolve(FILE + CheckedFile.TEMPORARY));
-            store.delete(root.resolve(FILE));
-            store.syncDirectory(root);
-            return;
-        }
+        // An empty list is written too, so that a missing file is known to be lost.
         int bytes = Integer.BYTES + names.stream().mapToInt(PartitionName::sizeBytes).sum();
         ByteBuffer body = ByteBuffer.allocate(bytes).putInt(names.size());
         names.forEach(name -> name.put(body));
