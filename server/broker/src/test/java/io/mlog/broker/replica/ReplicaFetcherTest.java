@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.FetchPosition;
-import io.mlog.services.LeaderAnswer;
 import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
 import java.nio.ByteBuffer;
