@@ -116,6 +116,7 @@ final class JournalReplay {
                 CheckedFile.completeReplace(store, files.stateFile(), FileKind.JOURNAL_STATE);
                 // The previous process may have died before its last state file was durable.
                 store.syncDirectory(files.path());
+                corrupt = files.isUnreplayed();
             }
             JournalState state = replay();
             if (state != null && !corrupt && lacksSpace()) {
@@ -211,8 +212,12 @@ final class JournalReplay {
         boolean fromBeginning = first.segmentBase() == 0 && first.position() == 0;
         boolean createsFiles = fromBeginning && deferred.list().contains(name);
         Path directory = createsFiles ? deferred.list().directory(name) : locate(name);
-        // The journal may have the only copy of these records, so it is kept for the operator.
-        corrupt |= lacksDeferredLogs && fromBeginning && directory == null;
+        if (lacksDeferredLogs && fromBeginning && directory == null && !files.isUnreplayed()) {
+            // The journal may have the only copy of these records. The mark keeps it for the
+            // operator even if the broker writes a new list and then crashes again.
+            files.markUnreplayed();
+            corrupt = true;
+        }
         return new Target(directory, checkpoints.recoveryPoint(name), createsFiles);
     }
 

@@ -14,6 +14,7 @@ import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalDirectory;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.memory.MemoryFileStore;
@@ -379,6 +380,21 @@ class DeferredFilesTest {
 
         assertThat(restart(Crash.PROCESS)).isEmpty();
         assertThat(disk.directory.hadCorruptJournal()).isTrue();
+    }
+
+    @Test
+    void aSecondCrashAfterTheLossOfTheListStillKeepsTheJournal() throws IOException {
+        produce(create());
+        disk.store.delete(LIST);
+        restart(Crash.PROCESS);
+        create();
+
+        restart(Crash.POWER);
+        assertThat(disk.directory.hadCorruptJournal()).isTrue();
+        checkpoint();
+
+        assertThat(disk.store.list(ROOT.resolve("journal.corrupt.0")))
+                .anyMatch(file -> JournalDirectory.number(file).isPresent());
     }
 
     @Test

@@ -21,6 +21,7 @@ public record JournalDirectory(FileStore store, Path root) {
     static final int WINDOW_BYTES = 256 << 10;
 
     private static final int DIGITS = 10;
+    private static final String UNREPLAYED = "unreplayed";
 
     public Path path() {
         return root.resolve(NAME);
@@ -81,9 +82,26 @@ public record JournalDirectory(FileStore store, Path root) {
         store.syncDirectory(root);
     }
 
-    /** Deletes the journal's files, and the directory unless it contains other files. */
+    /** Records durably that the journal may have the only copy of records that were skipped. */
+    public void markUnreplayed() throws IOException {
+        store.open(path().resolve(UNREPLAYED), FileStore.Open.CREATE).close();
+        store.syncDirectory(path());
+    }
+
+    public boolean isUnreplayed() {
+        return store.exists(path().resolve(UNREPLAYED));
+    }
+
+    /**
+     * Deletes the journal's files, and the directory unless it contains other files. An unreplayed
+     * journal is set aside instead.
+     */
     public void delete() throws IOException {
         if (!store.isDirectory(path())) {
+            return;
+        }
+        if (isUnreplayed()) {
+            setAside();
             return;
         }
         store.delete(path().resolve(JournalState.FILE + CheckedFile.TEMPORARY));
