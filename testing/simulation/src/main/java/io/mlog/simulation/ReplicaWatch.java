@@ -63,6 +63,7 @@ final class ReplicaWatch {
         if (present.log().logEndOffset() < highWatermark
                 && (wasDamaged || broker.isLossy(index, highWatermark))) {
             // A damaged copy was deleted, to be copied again.
+            broker.logRebuilt(index);
             opened(present, who);
         }
         boolean wasEmpty = empty;

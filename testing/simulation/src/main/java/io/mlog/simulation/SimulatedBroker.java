@@ -102,6 +102,11 @@ final class SimulatedBroker {
         removedInEpoch[partition] = partitionEpoch;
     }
 
+    /** A corrupt log is copied again, so the records of earlier processes are gone (R17). */
+    void logRebuilt(int partition) {
+        safeOffsets[partition] = 0;
+    }
+
     boolean wasRemovedAfter(int partition, int partitionEpoch) {
         return removedInEpoch[partition] > partitionEpoch;
     }
