@@ -1,9 +1,11 @@
 package io.mlog.storage;
 
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.log.PartitionLog;
@@ -50,7 +52,13 @@ public final class KeptTransitions {
     /** The closed logs that are neither kept nor deleted yet. */
     private final Set<PartitionName> unfinished = ConcurrentHashMap.newKeySet();
 
-    /** A log that is not open, and that still has its partition's name. */
+    /**
+     * The unfinished logs whose buffered appends did not fit on the disk. They stay open, so that
+     * the buffer and the journal keep those appends.
+     */
+    private final Map<PartitionName, PartitionLog> unwritten = new ConcurrentHashMap<>();
+
+    /** A log that takes no more appends, and that still has its partition's name. */
     public record Closed(FoundPartition partition, KeptState state, boolean neverUsed) {}
 
     KeptTransitions(
@@ -73,7 +81,8 @@ public final class KeptTransitions {
     }
 
     /**
-     * Flushes and closes a log that takes no more appends.
+     * Flushes and closes a log that takes no more appends. On a full disk, {@link #keep} or {@link
+     * #delete} may have to finish that.
      *
      * @param exactEpoch see {@link KeptState}
      */
@@ -81,19 +90,26 @@ public final class KeptTransitions {
         FoundPartition partition =
                 new FoundPartition(log.topicPartition(), log.topicId(), log.directory());
         boolean neverUsed = log.logEndOffset() == 0;
+        boolean staysOpen = false;
         try {
             if (!neverUsed) {
                 DescriptorWait.run(log::flushForClosing);
             }
         } catch (MlogException failure) {
-            LOG.warn("the kept log {} may be incomplete: {}", log.directory(), failure.reason());
+            staysOpen = failure.code() == ErrorCode.DISK_FULL && log.hasBufferedAppends();
+            if (!staysOpen) {
+                LOG.warn(
+                        "the kept log {} may be incomplete: {}", log.directory(), failure.reason());
+            }
         }
         RecoveryPoint point =
                 log.recoveryPoint().orElseGet(() -> checkpoints.recoveryPoint(partition.name()));
-        checkpoints.closed(log);
         unfinished.add(partition.name());
-        retire.accept(log);
-        deferred.list().close(partition.name());
+        if (staysOpen) {
+            unwritten.put(partition.name(), log);
+        } else {
+            release(partition.name(), log);
+        }
         LogPosition durable = point == null ? null : point.durable();
         boolean sound = !log.isDamaged() && log.flushedOffset() >= highWatermark;
         return new Closed(
@@ -105,6 +121,13 @@ public final class KeptTransitions {
                         sound ? exactEpoch : KeptState.NOT_EXACT,
                         false),
                 neverUsed);
+    }
+
+    private void release(PartitionName name, PartitionLog log) {
+        unwritten.remove(name);
+        checkpoints.closed(log);
+        retire.accept(log);
+        deferred.list().close(name);
     }
 
     /** Describes a log that was not opened since the start, by its checkpoints. */
@@ -127,7 +150,8 @@ public final class KeptTransitions {
     }
 
     /** Makes a closed log a kept directory, durably. */
-    public void keep(Closed log) throws IOException {
+    public void keep(Closed closed) throws IOException {
+        Closed log = written(closed);
         FoundPartition partition = log.partition();
         DescriptorWait.run(() -> {
             settleDeferred(log);
@@ -142,6 +166,20 @@ public final class KeptTransitions {
             directories.syncRoot();
         });
         finished(partition.name());
+    }
+
+    /** Closes a log that has stayed open for its buffered appends. */
+    private Closed written(Closed log) throws NoSpaceException {
+        PartitionName name = log.partition().name();
+        PartitionLog open = unwritten.get(name);
+        if (open == null) {
+            return log;
+        }
+        Closed again = close(open, log.state().committedOffset(), log.state().exactEpoch());
+        if (unwritten.containsKey(name)) {
+            throw new NoSpaceException("no space left for the last records of " + open.directory());
+        }
+        return again;
     }
 
     /** Gives a log with deferred files a directory, which no replay creates again afterwards. */
@@ -170,6 +208,10 @@ public final class KeptTransitions {
     /** Deletes a closed log, durably. */
     public void delete(Closed log) throws IOException {
         FoundPartition partition = log.partition();
+        PartitionLog open = unwritten.get(partition.name());
+        if (open != null) {
+            release(partition.name(), open);
+        }
         DescriptorWait.run(() -> {
             if (store.exists(partition.directory())) {
                 directories.deleteMarked(directories.markDeleted(partition.directory()));

@@ -247,28 +247,39 @@ class DeferredFilesTest {
     }
 
     @Test
-    void aDeletionOnAFullDiskReclaimsSpaceForTheBufferedRecords() throws IOException {
-        PartitionLog log = produce(create());
-        disk.faults().capacityBytes(disk.store.usedBytes());
-        disk.directory
-                .diskSpace()
-                .reclaimBy(_ -> {
-                    disk.faults().capacityBytes(Long.MAX_VALUE);
-                    return true;
-                });
+    void aDeletedLogIsKeptOnlyOnceItsBufferedRecordsFitOnTheDisk() throws IOException {
+        KeptTransitions.Closed closed = deleteOnAFullDisk();
 
-        assertThat(keep(disk.directory.keptTransitions().close(log, 1, 0)).endOffset()).isOne();
+        assertThatThrownBy(() -> disk.directory.keptTransitions().keep(closed))
+                .isInstanceOf(NoSpaceException.class);
+
+        assertThat(keep(closed).endOffset()).isOne();
     }
 
     @Test
-    void aKeptLogWhoseRecordsCouldNotBeWrittenReportsTheLoss() throws IOException {
+    void theJournalKeepsTheBufferedRecordsOfADeletedLogWhileTheDiskIsFull() throws IOException {
+        deleteOnAFullDisk();
+        disk.faults().capacityBytes(Long.MAX_VALUE);
+        checkpoint();
+
+        assertThat(restart(Crash.POWER)).isEqualTo(Disk.expected(0, 1));
+    }
+
+    @Test
+    void aDeletedLogWhoseRecordsDoNotFitCanBeDropped() throws IOException {
+        disk.directory.keptTransitions().delete(deleteOnAFullDisk());
+        disk.faults().capacityBytes(Long.MAX_VALUE);
+        checkpoint();
+
+        assertThat(disk.directory.keptTransitions().isUnfinished(ID)).isFalse();
+        assertThat(restart(Crash.POWER)).isEmpty();
+        assertThat(disk.store.exists(DIRECTORY)).isFalse();
+    }
+
+    private KeptTransitions.Closed deleteOnAFullDisk() throws IOException {
         PartitionLog log = produce(create());
         disk.faults().capacityBytes(disk.store.usedBytes());
-
-        KeptLog kept = keep(disk.directory.keptTransitions().close(log, 1, 0));
-
-        assertThat(kept.endOffset()).isZero();
-        assertThat(kept.committedOffset()).isOne();
+        return disk.directory.keptTransitions().close(log, 1, 0);
     }
 
     @Test

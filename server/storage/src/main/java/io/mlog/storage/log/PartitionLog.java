@@ -785,17 +785,7 @@ public final class PartitionLog {
     /** Saves the records, the producer state and the indexes of a log without further appends. */
     public void flushForClosing() {
         snapshots.take(logEndOffset(), producers.deferredSnapshot());
-        try {
-            flush.flush();
-        } catch (MlogException failure) {
-            // A kept log has no later chance to write its buffered appends.
-            if (failure.code() != ErrorCode.DISK_FULL
-                    || !hasBufferedAppends()
-                    || !log.disk().reclaim(1)) {
-                throw failure;
-            }
-            flush.flush();
-        }
+        flush.flush();
         persistIndexes();
     }
 
