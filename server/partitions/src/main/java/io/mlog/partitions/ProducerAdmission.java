@@ -76,6 +76,13 @@ final class ProducerAdmission {
         if (!origin.hasSequences()) {
             return checkOffsets(producerId, epoch);
         }
+        if (replica.repair().mayCompleteProducerState()) {
+            missed(batch.slice(at, BatchHeader.SIZE), nowMs);
+            return new AppendOutcome.Refused(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "%s cannot detect duplicates until its corrupt batches are repaired; retry"
+                            .formatted(replica.name()));
+        }
         int sequence = BatchHeader.baseSequence(batch, at);
         SequenceOutcome judged =
                 producers.check(

@@ -101,6 +101,13 @@ public final class ReplicaRepair {
                 .anyMatch(missing -> missing.to() > replica.readableEnd());
     }
 
+    /** Whether a repair may still add batches that the producer state omits. */
+    boolean mayCompleteProducerState() {
+        return replica.log().isProducerStateIncomplete()
+                && replica.log().isDamaged()
+                && result().filter(RepairResult::isLoss).isEmpty();
+    }
+
     boolean shouldResign() {
         return replica.log().isDamaged()
                 && (needsRebuild()

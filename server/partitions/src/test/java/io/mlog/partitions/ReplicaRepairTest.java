@@ -97,6 +97,35 @@ final class ReplicaRepairTest extends ThreeReplicas {
 
     @Test
     void producersThatAStartCouldNotReplayAreKnownAfterTheRepair() throws IOException {
+        letThirdLeadWithoutItsProducers();
+
+        third.repairFrom(leader);
+
+        third.produce(Acks.LEADER, idempotent());
+        assertThat(third.log()).containsExactly("0=a", "1=x");
+    }
+
+    @Test
+    void aRetryBeforeTheRepairOfTheProducerStateIsNotAppendedAgain() throws IOException {
+        letThirdLeadWithoutItsProducers();
+
+        third.produce(Acks.LEADER, idempotent());
+
+        assertThat(third.answer().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(third.partition.log().logEndOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void idempotentProducersContinueIfNoCopyCanCompleteTheirState() throws IOException {
+        letThirdLeadWithoutItsProducers();
+        third.repairFrom();
+
+        third.produce(Acks.LEADER, idempotent());
+
+        assertThat(third.answer().error()).isEqualTo(ErrorCode.NONE);
+    }
+
+    private void letThirdLeadWithoutItsProducers() throws IOException {
         commit("a");
         leader.produce(Acks.LEADER, idempotent());
         leader.answer();
@@ -105,11 +134,6 @@ final class ReplicaRepairTest extends ThreeReplicas {
         third.disk.flipBit(new SegmentFiles(third.partition.log().directory(), 0).log(), 7, 3);
         third.crash(Crash.PROCESS);
         third.image(3, 2, 2, 1, 3);
-
-        third.repairFrom(leader);
-
-        third.produce(Acks.LEADER, idempotent());
-        assertThat(third.log()).containsExactly("0=a", "1=x");
     }
 
     private static ByteBuffer idempotent() {
