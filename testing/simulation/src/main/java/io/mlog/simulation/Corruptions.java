@@ -101,7 +101,8 @@ final class Corruptions {
                                 && at <= bytes.limit() - BatchHeader.SIZE
                                 && BatchHeader.baseOffset(bytes, at) == next;
                         at += Math.max(BatchHeader.SIZE, BatchHeader.sizeBytes(bytes, at))) {
-                    if (next == offset) {
+                    // A repair may have replaced the batch with a shorter gap batch.
+                    if (next == offset && index < BatchHeader.sizeBytes(bytes, at)) {
                         files.flipBit(segment.log(), (long) at + index, random.nextInt(8));
                         cluster.counts().one(Counts.Kind.CORRUPT_BATCHES);
                         cluster.scheduler()

@@ -165,7 +165,9 @@ final class ReplicaWatch {
                             .formatted(who, logEnd, promised));
         }
         highWatermark = opened.highWatermark();
-        verify(opened.log(), opened.log().logStartOffset(), highWatermark, false);
+        // An undeleted replica can be opened and commit its last records in one event.
+        boolean leads = opened.leading().isPresent();
+        verify(opened.log(), opened.log().logStartOffset(), highWatermark, leads);
     }
 
     private void cutOrGrown(long end) {
