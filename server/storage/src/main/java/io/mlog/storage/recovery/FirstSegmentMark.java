@@ -100,6 +100,10 @@ public final class FirstSegmentMark {
         }
     }
 
+    synchronized long offset() {
+        return offset;
+    }
+
     private Path path(long base) {
         return context.directory()
                 .resolve(PREFIX + SegmentFiles.digits(base) + CheckedFile.TEMPORARY);

@@ -213,14 +213,17 @@ public final class LogRecovery {
         for (int i = 0; i < found.size(); i++) {
             SegmentFiles each = found.get(i);
             boolean whollyBelow = i + 1 < found.size() && found.get(i + 1).baseOffset() <= start;
+            if (!whollyBelow && !(each.baseOffset() < start && point.isEmptyThere())) {
+                kept.add(each);
+                continue;
+            }
+            listing.advanceMark(whollyBelow ? found.get(i + 1).baseOffset() : start);
             if (whollyBelow && context.holds().getAsBoolean()) {
                 HeldSegment held = HeldSegment.read(context.store(), each);
                 each.moveOutOfLog(
                         context.store(), held.file(context.directory(), HeldSegment.WAITING));
-            } else if (each.baseOffset() < start && (whollyBelow || point.isEmptyThere())) {
-                context.store().delete(each.renameAway(context.store()));
             } else {
-                kept.add(each);
+                context.store().delete(each.renameAway(context.store()));
             }
         }
         return kept;
@@ -335,6 +338,7 @@ public final class LogRecovery {
 
     /** The log ended below its start: none of it is readable. */
     private void restartAt(long offset) throws IOException {
+        listing.advanceMark(offset);
         for (Segment segment : notes.segments) {
             Path dropped = segment.files().renameAway(context.store());
             segment.closeUnlessHeld();

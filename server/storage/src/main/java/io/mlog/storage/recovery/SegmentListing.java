@@ -99,6 +99,15 @@ final class SegmentListing {
         return new FirstSegmentMark(context, marked);
     }
 
+    /** Must precede the removal of the segments before this offset. */
+    void advanceMark(long offset) {
+        if (marked != FirstSegmentMark.NONE && marked < offset) {
+            FirstSegmentMark mark = mark();
+            mark.move(() -> offset);
+            marked = mark.offset();
+        }
+    }
+
     private boolean isLeftOver(Path file, Set<String> stems) {
         String name = file.toString();
         if (name.endsWith(CheckedFile.TEMPORARY) || name.endsWith(SegmentFiles.DROPPED)) {
