@@ -127,6 +127,10 @@ public final class LogReports {
                                 .logOf(self.brokerId())
                                 .filter(log -> !log.usable())
                                 .isPresent();
+        if (usable != null && usable.repair().isDue()) {
+            // The report would end at the corruption, and a shorter log could win the election.
+            return Optional.empty();
+        }
         LogReport now = usable == null || staysGivenUp ? unusable : report(id, partition, usable);
         return partition.logOf(self.brokerId()).filter(now::tells).isPresent()
                 ? Optional.empty()
