@@ -5,6 +5,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.BatchBoundary;
+import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
@@ -144,7 +145,7 @@ final class TailScan {
         Path path = files.log();
         long modified = context.store().lastModifiedMs(path);
         int size = SegmentOpener.size(path, file);
-        SegmentLoad load = opener.walk(files, file, size, checkFrom, notes::noteEpoch);
+        SegmentLoad load = opener.walk(files, file, size, checkFrom, this::noteEpoch);
         if (load.end().position() < checkFrom) {
             notes.damages.add(
                     load.damage() == null ? shorter(files, load, checkFrom) : load.damage());
@@ -178,6 +179,14 @@ final class TailScan {
         copy(file, checkFrom, load.end().position(), file, checkFrom);
         keep(files, file, load, modified);
         return damage == null;
+    }
+
+    /** Without a recovery point, any saved epoch may belong to a tail that was truncated. */
+    private void noteEpoch(BatchWalk walk) {
+        if (point == null && notes.epochs.epochAt(walk.nextOffset() - 1) > walk.leaderEpoch()) {
+            notes.epochs = notes.epochs.endingAt(walk.baseOffset());
+        }
+        notes.noteEpoch(walk);
     }
 
     /** The headers before the recovery point are damaged: continues at the point itself. */
