@@ -194,6 +194,8 @@ public final class ReplicaRepair {
                 replica.goneOffline(failure);
                 return;
             }
+            // The rebuilt producer state can have another last stable offset.
+            replica.publishToConsumers(replica.toldHighWatermark() != HighWatermark.UNKNOWN);
         }
         replica.flushed();
         replica.wakeConsumers();

@@ -125,13 +125,31 @@ final class ReplicaRepairTest extends ThreeReplicas {
         assertThat(third.answer().error()).isEqualTo(ErrorCode.NONE);
     }
 
+    @Test
+    void aCorruptSequenceDoesNotOutliveTheRepair() throws IOException {
+        commit("a");
+        int sequenceAt = leader.consume(0, false).records().sizeBytes() + 56;
+        letThirdLeadWithAFlippedBit(sequenceAt);
+
+        third.repairFrom(leader);
+
+        third.produce(Acks.LEADER, idempotent());
+        assertThat(third.answer().error()).isEqualTo(ErrorCode.NONE);
+        assertThat(third.log()).containsExactly("0=a", "1=x");
+    }
+
     private void letThirdLeadWithoutItsProducers() throws IOException {
         commit("a");
+        letThirdLeadWithAFlippedBit(7); // in the base offset of the first batch
+    }
+
+    private void letThirdLeadWithAFlippedBit(int position) throws IOException {
         leader.produce(Acks.LEADER, idempotent());
         leader.answer();
         commit();
         third.checkpoint();
-        third.disk.flipBit(new SegmentFiles(third.partition.log().directory(), 0).log(), 7, 3);
+        third.disk.flipBit(
+                new SegmentFiles(third.partition.log().directory(), 0).log(), position, 3);
         third.crash(Crash.PROCESS);
         third.image(3, 2, 2, 1, 3);
     }

@@ -2,6 +2,7 @@ package io.mlog.storage;
 
 import io.mlog.model.MlogException;
 import io.mlog.storage.compaction.CleanerOffset;
+import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.FileStore;
@@ -21,6 +22,7 @@ import io.mlog.storage.segment.Segment;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -215,13 +217,15 @@ final class LogOpener {
         ProducerSnapshots snapshots =
                 new ProducerSnapshots(context.store(), context.directory(), recovered.files());
         Segment[] segments = recovered.segments().toArray(new Segment[0]);
-        new ProducerReplay(snapshots, context.buffers())
-                .run(segments, recovered.logStartOffset(), producers);
+        Optional<Damage> corruption =
+                new ProducerReplay(snapshots, context.buffers())
+                        .run(segments, recovered.logStartOffset(), producers);
         replay.recovered(name, recovered.segments().getLast().end().offset());
         CleanerOffset cleaned = checkpoints.cleanedTo(name);
         PartitionLog log =
                 new PartitionLog(
                         context, journal, config, producers, snapshots, recovered, cleaned);
+        corruption.ifPresent(log::reportDamage);
         checkpoints.add(log);
         return log;
     }

@@ -268,7 +268,7 @@ public final class PartitionLog {
         }
     }
 
-    /** Whether the producer state omits batches that were corrupt when it was built. */
+    /** Whether the producer state was built while some of its batches were corrupt. */
     public boolean isProducerStateIncomplete() {
         return snapshots.isIncomplete();
     }
@@ -604,6 +604,11 @@ public final class PartitionLog {
         return log.health().isDamaged();
     }
 
+    /** Notes corruption that was found without a read of this log. */
+    public void reportDamage(Damage damage) {
+        var _ = log.health().damaged(damage);
+    }
+
     /** Rises whenever corruption is found that is not in {@link #damages}. */
     public long damageReports() {
         return log.health().reports();
@@ -858,7 +863,8 @@ public final class PartitionLog {
                 flush.exclusively(() -> snapshots.endAt(logEndOffset()));
                 log.context().synced().finished();
                 new ProducerReplay(snapshots, log.context().buffers())
-                        .run(log.segments().list(), logStartOffset(), producers);
+                        .run(log.segments().list(), logStartOffset(), producers)
+                        .ifPresent(this::reportDamage);
             });
         } catch (IOException e) {
             throw log.health().fail(what + " failed", e);

@@ -1,5 +1,6 @@
 package io.mlog.storage.log;
 
+import io.mlog.storage.file.Damage;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
@@ -8,6 +9,7 @@ import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +24,7 @@ public final class ProducerReplay {
 
     private final ProducerSnapshots snapshots;
     private final ScanBuffers buffers;
+    private Optional<Damage> corruption = Optional.empty();
 
     public ProducerReplay(ProducerSnapshots snapshots, ScanBuffers buffers) {
         this.snapshots = snapshots;
@@ -30,8 +33,10 @@ public final class ProducerReplay {
 
     /**
      * Skips from a damaged batch to the next segment: the batches between are not served either.
+     *
+     * @return a batch with a wrong checksum, which the caller reports so that it is repaired
      */
-    public void run(Segment[] segments, long logStartOffset, ProducerState state)
+    public Optional<Damage> run(Segment[] segments, long logStartOffset, ProducerState state)
             throws IOException {
         long end = segments[segments.length - 1].end().offset();
         OptionalLong restored = snapshots.restore(end, state);
@@ -52,6 +57,7 @@ public final class ProducerReplay {
                 snapshots.incomplete(true);
             }
         }
+        return corruption;
     }
 
     private void replay(Segment segment, long from, ProducerState state) throws IOException {
@@ -69,6 +75,7 @@ public final class ProducerReplay {
             BatchWalk walk =
                     new BatchWalk(segment.file(), segment.path(), at, end.position(), window);
             while (walk.next()) {
+                verify(walk);
                 state.replay(walk.headerOrMarker(), 0);
             }
             if (walk.nextOffset() < end.offset()) {
@@ -79,6 +86,19 @@ public final class ProducerReplay {
             LOGGER.warn("the producer state omits the batches after corrupt data: {}", e.damage());
         } finally {
             buffers.giveBack(window);
+        }
+    }
+
+    /**
+     * The header of a corrupt batch is probably intact, so it is replayed. Its producer or sequence
+     * may be wrong, however, so the state must be rebuilt after the repair.
+     */
+    private void verify(BatchWalk walk) throws IOException {
+        try {
+            walk.checkCrc();
+        } catch (CorruptBatchException e) {
+            snapshots.incomplete(true);
+            corruption = Optional.of(e.damage());
         }
     }
 }
