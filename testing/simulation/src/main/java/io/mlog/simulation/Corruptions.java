@@ -27,9 +27,13 @@ final class Corruptions {
 
     private record Struck(int partition, long offset) {}
 
+    /** The number of a committed batch on one broker. */
+    private record Position(int broker, int partition, int batch) {}
+
     private final Cluster cluster;
     private final RandomGenerator random;
     private final Set<Struck> struck = new HashSet<>();
+    private final Set<Position> positions = new HashSet<>();
     private boolean over;
 
     /** From now on, no power cut destroys a disk, which may have the only intact copy. */
@@ -60,13 +64,15 @@ final class Corruptions {
         if (records.size() == 0 || victim.life() == null || !victim.running().serves()) {
             return;
         }
-        CommittedRecords.Batch batch = records.batch(random.nextInt(records.size()));
+        Position at = new Position(victim.id(), partition, random.nextInt(records.size()));
+        CommittedRecords.Batch batch = records.batch(at.batch());
         boolean elsewhere =
                 cluster.decided(partition).lastSet().stream().anyMatch(id -> id != victim.id());
         Partition replica = victim.running().partition(partition);
         if (elsewhere
                 && replica != null
                 && replica.highWatermark() >= batch.endOffset()
+                && !enclosesABatch(at)
                 && struck.add(new Struck(partition, batch.baseOffset()))
                 && strike(
                         victim,
@@ -75,8 +81,18 @@ final class Corruptions {
                         random.nextInt(
                                 closeSegment(replica, records) ? 0 : BatchHeader.SIZE,
                                 batch.sizeBytes()))) {
+            positions.add(at);
             scrub(replica);
         }
+    }
+
+    /**
+     * No checksum covers a base offset, so a single batch between two corrupt ones does not count
+     * as intact. Another replica's fault in that batch would leave no copy.
+     */
+    private boolean enclosesABatch(Position at) {
+        return positions.contains(new Position(at.broker(), at.partition(), at.batch() - 2))
+                || positions.contains(new Position(at.broker(), at.partition(), at.batch() + 2));
     }
 
     /**

@@ -137,6 +137,9 @@ final class ReplicaWatch {
         if (stable == least) {
             return;
         }
+        if (stable < least && damaged && present.log().isProducerStateIncomplete()) {
+            return; // A corrupt header can look like an open transaction until the repair.
+        }
         long most =
                 Math.min(
                         highWatermark,
