@@ -232,8 +232,8 @@ record Mutant(
                     new Mutant(
                             "a marker forgotten at a cut",
                             STORAGE + "log/PartitionLog.java",
-                            ".run(log.segments().list(), logStartOffset(), producers);",
-                            ";",
+                            ".run(log.segments().list(), logStartOffset(), producers)",
+                            ".run(log.segments().list(), logStartOffset(), ProducerState.NONE)",
                             "a marker that is cut ends nothing",
                             1000),
                     new Mutant(
