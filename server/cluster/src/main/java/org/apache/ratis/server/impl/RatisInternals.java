@@ -66,13 +66,18 @@ public final class RatisInternals {
     }
 
     /**
-     * Stops the election timer of a closed server. Ratis stops it first, so a leader or candidate
-     * that steps down during the close starts a timer whose thread never ends.
+     * Stops every role of a closed server. Ratis stops them one by one without its lock, so a role
+     * that begins meanwhile survives, and ends as a follower whose timer thread never stops. A
+     * server that is a follower already starts no timer when a late event makes it step down.
      */
     public static void closed(RaftServer.Division division) {
         RaftServerImpl server = (RaftServerImpl) division;
         synchronized (server) {
-            var _ = server.getRole().shutdownFollowerState();
+            RoleInfo role = server.getRole();
+            role.transitionRole(RaftPeerRole.FOLLOWER);
+            var _ = role.shutdownLeaderElection();
+            var _ = role.shutdownLeaderState(true);
+            var _ = role.shutdownFollowerState();
         }
     }
 
