@@ -177,7 +177,8 @@ class RescuedRecordsTest {
                 awaitKeptSegment(broker);
             }
             Why why = new Why(broker.address());
-            why.shell("rm -r '%s'/*.kept".formatted(broker.dataDir())).ok();
+            // One rename, because the broker itself deletes a kept directory that becomes empty.
+            why.shell("cd '%s' && mv ./*.kept removed".formatted(broker.dataDir())).ok();
 
             assertThat(why.shell("mlog topic undelete orders").err())
                     .contains("the offsets 0 to 9 do not come back", "add --yes");
