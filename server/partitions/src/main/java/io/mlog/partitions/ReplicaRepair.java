@@ -101,7 +101,7 @@ public final class ReplicaRepair {
                 .anyMatch(missing -> missing.to() > replica.readableEnd());
     }
 
-    /** Whether a repair may still add batches that the producer state omits. */
+    /** Whether a repair may still correct a producer state that was built from corrupt data. */
     boolean mayCompleteProducerState() {
         return replica.log().isProducerStateIncomplete()
                 && replica.log().isDamaged()

@@ -273,7 +273,7 @@ public final class PartitionLog {
         return snapshots.isIncomplete();
     }
 
-    /** Rebuilds a producer state that omits corrupt batches, after their repair. Blocks. */
+    /** Rebuilds a producer state that came from corrupt batches, after their repair. Blocks. */
     public void completeProducerState() {
         if (snapshots.isIncomplete()) {
             cut("rebuilding the producer state", () -> {});

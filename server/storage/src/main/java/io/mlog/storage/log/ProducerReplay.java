@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings a partition's producer state to the end of its log: the youngest snapshot, then the
- * headers of the batches after it. Blocks; called by the log's writer, or before the log is handed
- * out.
+ * headers of the batches after it, whose checksums it verifies. One use. Blocks; called by the
+ * log's writer, or before the log is handed out.
  */
 public final class ProducerReplay {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProducerReplay.class);
