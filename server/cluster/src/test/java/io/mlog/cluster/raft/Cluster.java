@@ -329,13 +329,14 @@ final class Cluster implements AutoCloseable {
         eventually(
                 "all have " + given + " producer ids: " + producerIds(),
                 () -> producerIds().values().stream().allMatch(ids -> ids == given));
+        // A node can have that many while it has yet to apply a command of another kind.
+        eventually("all have the same image", this::haveSameImage);
+    }
+
+    private boolean haveSameImage() {
         List<byte[]> images =
                 running().stream().map(each -> ImageCodec.encode(each.log().image())).toList();
-        for (byte[] image : images) {
-            if (!Arrays.equals(image, images.getFirst())) {
-                throw new AssertionError("images differ");
-            }
-        }
+        return images.stream().allMatch(image -> Arrays.equals(image, images.getFirst()));
     }
 
     Map<String, Long> producerIds() {
