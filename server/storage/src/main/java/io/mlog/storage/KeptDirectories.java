@@ -2,7 +2,9 @@ package io.mlog.storage;
 
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DescriptorWait;
+import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.file.StoreFile;
@@ -96,6 +98,28 @@ public final class KeptDirectories {
         return directory;
     }
 
+    /**
+     * Creates a directory without segments, which shows that this replica had no records. Needs no
+     * fsync: after a power loss, the start creates it again if the log is still listed as new.
+     * Otherwise an undeletion at worst reports that the replica is missing.
+     *
+     * @return false if the partition already has a kept directory
+     */
+    synchronized boolean createEmpty(PartitionName name, KeptState state) throws IOException {
+        Path directory = path(idOf(name));
+        if (store.exists(directory)) {
+            return false;
+        }
+        store.createDirectories(directory);
+        state.write(store, directory, true);
+        CheckedFile.replaceLazily(
+                store,
+                directory.resolve(PartitionName.FILE),
+                FileKind.PARTITION_METADATA,
+                name.encode());
+        return true;
+    }
+
     /** Runs a change while no kept directory is renamed or deleted. */
     public synchronized <T> T exclusively(DescriptorWait.Call<T, IOException> change)
             throws IOException {
@@ -154,7 +178,7 @@ public final class KeptDirectories {
     public void delete(Collection<TopicIdPartition> partitions) throws IOException {
         for (TopicIdPartition each : partitions) {
             synchronized (this) {
-                store.deleteTree(path(each));
+                store.deleteLogDirectory(path(each));
             }
         }
         if (!partitions.isEmpty()) {
@@ -170,7 +194,12 @@ public final class KeptDirectories {
         for (TopicIdPartition each : partitions) {
             store.delete(path(each).resolve(PartitionName.FILE));
         }
-        delete(partitions);
+        for (TopicIdPartition each : partitions) {
+            store.deleteTree(path(each)); // The caller needs the space now.
+        }
+        if (!partitions.isEmpty()) {
+            directories.syncRoot();
+        }
     }
 
     /** Turns a kept directory into one that is set aside, which never expires. */

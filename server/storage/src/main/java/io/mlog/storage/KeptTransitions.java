@@ -149,11 +149,15 @@ public final class KeptTransitions {
                         && checkpoints.savedHighWatermark(partition.name()) == 0);
     }
 
-    /** Makes a closed log a kept directory, durably. */
+    /** Makes a closed log a kept directory, durably unless it never had records or files. */
     public void keep(Closed closed) throws IOException {
         Closed log = written(closed);
         FoundPartition partition = log.partition();
         DescriptorWait.run(() -> {
+            if (hasNothing(log) && kept.createEmpty(partition.name(), log.state())) {
+                deferred.list().remove(partition.name());
+                return;
+            }
             settleDeferred(log);
             if (store.exists(partition.directory())) {
                 replay.makeDurable(partition);
@@ -166,6 +170,15 @@ public final class KeptTransitions {
             directories.syncRoot();
         });
         finished(partition.name());
+    }
+
+    /** Whether the log has neither files nor entries that a replay could turn into files. */
+    private boolean hasNothing(Closed log) {
+        PartitionName name = log.partition().name();
+        return log.neverUsed()
+                && deferred.list().contains(name)
+                && !deferred.hasDirectory(name)
+                && !journal.hasEntries(name);
     }
 
     /** Closes a log that has stayed open for its buffered appends. */

@@ -281,11 +281,12 @@ public final class PartitionDirectories {
 
     /** Throws if a partition has this name; returns whether another file or directory has it. */
     boolean checkVacant(Path directory) throws IOException {
-        if (isPartition(directory)) {
+        boolean exists = store.exists(directory);
+        if (exists && isPartition(directory)) {
             throw new IOException(
                     directory + " already exists: it must be opened or moved aside, not created");
         }
-        return store.exists(directory);
+        return exists;
     }
 
     /** Makes the directory of a new partition, which is durable after {@link #syncRoot}. */
@@ -363,7 +364,7 @@ public final class PartitionDirectories {
     /** Deletes a marked directory. One that is set aside keeps its name file and saved records. */
     void deleteMarked(Path directory) throws IOException {
         if (directory.toString().endsWith(DELETED)) {
-            store.deleteTree(directory);
+            store.deleteLogDirectory(directory);
         } else if (store.isDirectory(directory)) {
             for (Path file : store.list(directory)) {
                 if (!SegmentFiles.isCutFile(file) && !file.endsWith(METADATA)) {

@@ -241,9 +241,28 @@ class DeferredFilesTest {
         }
 
         assertThat(restart(Crash.POWER)).isEmpty();
+        // As in a broker's start, the empty log is still listed and is kept again.
+        assertThat(disk.directory.withoutFiles()).hasSize(1);
+        transitions = disk.directory.keptTransitions();
+        transitions.keep(transitions.closed(disk.directory.withoutFiles().getFirst()));
         assertThat(disk.directory.kept().hasWhole(new TopicIdPartition(ID, 1))).isTrue();
         disk.directory.keptTransitions().bringBack(new PartitionName(FIRST, ID));
         assertThat(restart(Crash.POWER)).isEqualTo(Disk.expected(0, 1));
+    }
+
+    @Test
+    void aDeletedLogWithoutRecordsIsKeptWithoutAnFsync() throws IOException {
+        KeptTransitions transitions = disk.directory.keptTransitions();
+        KeptTransitions.Closed closed = transitions.close(create(), 0, 7);
+        disk.faults().duringForce(fsyncs::incrementAndGet);
+
+        transitions.keep(closed);
+
+        assertThat(fsyncs).hasValue(0);
+        TopicIdPartition id = new TopicIdPartition(ID, 0);
+        assertThat(disk.directory.kept().hasWhole(id)).isTrue();
+        assertThat(disk.directory.kept().state(id).exactEpoch()).isEqualTo(7);
+        assertThat(disk.store.exists(DIRECTORY)).isFalse();
     }
 
     @Test

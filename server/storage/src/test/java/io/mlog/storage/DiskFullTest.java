@@ -88,7 +88,7 @@ class DiskFullTest {
     }
 
     @Test
-    void aLogGoesOfflineIfTheDiskFillsUpBetweenTheStepsOfItsRestart() throws IOException {
+    void aLogStaysUsableIfTheDiskFillsUpBetweenTheStepsOfItsRestart() throws IOException {
         try (Disk disk = Disk.small()) {
             disk.appendMany(2);
             disk.log.roll();
@@ -102,13 +102,17 @@ class DiskFullTest {
                         }
                     });
 
-            assertThatThrownBy(() -> disk.log.restartAt(1)).hasMessageContaining("is offline");
+            assertFull(() -> disk.log.restartAt(1));
 
             disk.faults().duringForce(() -> {});
             disk.faults().capacityBytes(Long.MAX_VALUE);
+            disk.directory.diskSpace().measure();
+            assertThat(disk.log.logEndOffset()).isEqualTo(2);
+            disk.appendMany(1);
+            disk.log.flush();
             disk.crash(Crash.POWER);
             assertThat(disk.report.damages()).isEmpty();
-            assertThat(disk.readAll()).hasSize(2);
+            assertThat(disk.readAll()).hasSize(3);
         }
     }
 

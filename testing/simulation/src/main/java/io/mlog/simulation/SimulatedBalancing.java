@@ -45,6 +45,11 @@ final class SimulatedBalancing {
     private final Map<TopicPartition, PartitionImage> seen = new HashMap<>();
     private boolean faulty = true;
 
+    /** The reported growth of each replica, by broker and partition. */
+    private final Map<List<Integer>, Long> growth = new HashMap<>();
+
+    private boolean frozen;
+
     SimulatedBalancing(Machines machines, Counts counts, RandomGenerator random) {
         this.machines = machines;
         this.counts = counts;
@@ -107,9 +112,13 @@ final class SimulatedBalancing {
         for (int index = 0; life != null && index < machines.settings().partitions(); index++) {
             Partition open = life.partition(index);
             if (open != null) {
+                List<Integer> replica = List.of(broker.id(), index);
+                if (!frozen || !growth.containsKey(replica)) {
+                    growth.put(replica, Math.min(MOST_GROWTH_BYTES, open.log().sizeBytes()));
+                }
                 sizes.put(
                         new TopicIdPartition(open.topicId(), open.name().partition()),
-                        LEAST_REPLICA_BYTES + Math.min(MOST_GROWTH_BYTES, open.log().sizeBytes()));
+                        LEAST_REPLICA_BYTES + growth.getOrDefault(replica, 0L));
             }
         }
         return sizes;
@@ -186,6 +195,7 @@ final class SimulatedBalancing {
 
     /** Runs until the balancer has finished, and checks that it then moves nothing more. */
     void checkMovesStop(Cluster cluster, long limitMs) {
+        frozen = true; // A log that shrinks late can make room for a correct move.
         // Late commands arrive, and the controller sees the last change of a disk.
         cluster.run(2 * QUIET_MS);
         cluster.until(

@@ -163,7 +163,7 @@ public final class DiskPartitionStore implements PartitionStore {
                                 .filter(it -> it.replicas().contains(context.self().brokerId()))
                                 .isPresent();
         if (DeletedReplicas.wasDeleted(image, empty)
-                && !directory.kept().has(DeletedReplicas.idOf(empty))) {
+                && !directory.kept().hasWhole(DeletedReplicas.idOf(empty))) {
             deleted.add(image, directory.keptTransitions().closed(empty));
         } else if (!mine) {
             directory.forget(empty);

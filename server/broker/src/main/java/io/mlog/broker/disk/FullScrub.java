@@ -8,13 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Checks all replicas of this broker at once, for {@code mlog cluster scrub}. It is done when a
  * repair has been attempted for everything that it found. Guarded by its monitor.
  */
 final class FullScrub {
-    private static final int STEP_BYTES = 4 << 20;
+    /** An fsync waits for the reads before it, so each small step is followed by an equal pause. */
+    private static final int STEP_BYTES = 1 << 20;
+
+    private static final long MAX_PAUSE_NANOS = 50_000_000;
     private static final int MAX_PROBLEMS = 100;
 
     /**
@@ -88,6 +92,7 @@ final class FullScrub {
         boolean corrupt = replica.log().isDamaged();
         String failure = "";
         long[] unread = {replica.log().sizeBytes()};
+        long[] beganNanos = {System.nanoTime()};
         try {
             replica.log()
                     .scrubAll(
@@ -95,6 +100,8 @@ final class FullScrub {
                             bytes -> {
                                 unread[0] -= bytes;
                                 checked(bytes);
+                                pauseAfter(System.nanoTime() - beganNanos[0]);
+                                beganNanos[0] = System.nanoTime();
                             });
             // The scrubber leaves a segment at its first corrupt batch, and the repair checks the
             // rest.
@@ -107,6 +114,10 @@ final class FullScrub {
                 suspects.add(new Suspect(replica, failure));
             }
         }
+    }
+
+    private static void pauseAfter(long stepNanos) {
+        LockSupport.parkNanos(Math.min(stepNanos, MAX_PAUSE_NANOS));
     }
 
     private synchronized void checked(long bytes) {

@@ -257,10 +257,15 @@ public final class AppendBuffer {
         return unwritten.size();
     }
 
+    /** The size of the part that begins with the oldest unwritten append. */
+    public synchronized long unwrittenBytes() {
+        return unwritten.isEmpty() ? 0 : end - firstUnwritten();
+    }
+
     /** Whether appends would soon be rejected unless files are written. */
     public synchronized boolean isCrowded() {
         long capacity = (long) (lacksMemory ? pageCount : pages.length) << pageShift;
-        return !unwritten.isEmpty() && end - firstUnwritten() > capacity / 4 * 3;
+        return unwrittenBytes() > capacity / 4 * 3;
     }
 
     /** Returns true if everything is written. The next unwritten append then causes a wake-up. */

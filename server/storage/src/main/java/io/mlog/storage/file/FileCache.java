@@ -108,7 +108,11 @@ public final class FileCache implements FileStore {
 
     @Override
     public void deleteGradually(Path file) throws IOException {
-        files.unlink(file, () -> store.deleteGradually(file));
+        if (files.inUse(file).isEmpty()) {
+            store.deleteGradually(file);
+        } else {
+            delete(file); // A fetch still sends records of a deleted topic.
+        }
     }
 
     @Override

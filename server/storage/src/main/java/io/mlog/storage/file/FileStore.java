@@ -109,8 +109,8 @@ public interface FileStore {
     void delete(Path path) throws IOException;
 
     /**
-     * As {@link #delete}, but may free a large file in steps with pauses, for up to some seconds.
-     * The file must not be open or mapped, because a reader would see it shrink.
+     * As {@link #delete}, but may free the space of a large file in steps after the call. The file
+     * must not be open or mapped, because a reader would see it shrink.
      */
     void deleteGradually(Path file) throws IOException;
 
@@ -169,6 +169,18 @@ public interface FileStore {
             }
         }
         delete(path);
+    }
+
+    /** As {@link #deleteTree} for the directory of a closed log, whose segments go gradually. */
+    default void deleteLogDirectory(Path directory) throws IOException {
+        if (isDirectory(directory)) {
+            for (Path child : list(directory)) {
+                if (child.toString().endsWith(".log") && !isDirectory(child)) {
+                    deleteGradually(child);
+                }
+            }
+        }
+        deleteTree(directory);
     }
 
     /** A monotonic clock, by which a check of a file's bytes expires. */

@@ -399,11 +399,11 @@ final class OpenFiles {
      * keeps its descriptor from then on, since nothing else leads to its bytes.
      */
     void unlink(Path path, DescriptorWait.Action<IOException> change) throws IOException {
-        List<CachedFile> losing;
-        synchronized (this) {
-            losing = List.copyOf(byName.subSet(probe(path, 0), probe(path, Long.MAX_VALUE)));
-        }
-        unlink(losing, change);
+        unlink(inUse(path), change);
+    }
+
+    synchronized List<CachedFile> inUse(Path path) {
+        return List.copyOf(byName.subSet(probe(path, 0), probe(path, Long.MAX_VALUE)));
     }
 
     private void unlink(List<CachedFile> losing, DescriptorWait.Action<IOException> change)

@@ -7,46 +7,68 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Frees the blocks of large deleted files in steps. Freeing or discarding many blocks at once
- * delays every fsync on the disk. Any thread; blocks.
+ * Frees the blocks of large deleted files in steps, in the background. Freeing or discarding many
+ * blocks at once delays every fsync on the disk. A waiting file has no name, so the end of the
+ * process frees it too.
  *
- * <p>The steps are limited to a burst of about two seconds, and to 400 MiB a second after that.
- * Whatever exceeds the limit is freed at once, so that deletions keep up and their threads continue
- * with other work.
+ * <p>A file is freed at once if too many wait, or if the disk may need its space soon. Any thread.
  */
 final class RealFileShrinker {
+    private static final Logger LOG = LoggerFactory.getLogger(RealFileShrinker.class);
+
     /**
      * Files are truncated at multiples of this size. A truncation inside a page of the cache would
      * zero bytes that a socket may still be sending.
      */
     static final long STEP_BYTES = 8 << 20;
 
-    private static final Duration PAUSE = Duration.ofMillis(5);
-    private static final long MS_PER_STEP = 20;
-    private static final long BURST_STEPS = 150;
+    /** Each waiting file has a descriptor. */
+    static final int MAX_FILES = 64;
 
-    /** The time up to which steps have used their allowance. Guarded by this. */
-    private long usedUntilMs = Long.MIN_VALUE;
+    private static final Duration PAUSE = Duration.ofMillis(5);
+
+    private final Executor thread;
+    private final long minFreeBytes;
+
+    /** The first file is the one that shrinks. Guarded by this. */
+    private final Deque<Unlinked> waiting = new ArrayDeque<>(0);
+
+    private record Unlinked(FileChannel file, long bytes) {}
+
+    /** Has a thread only while files wait, and leaves at least 2 GiB of a disk free. */
+    RealFileShrinker() {
+        this(work -> Thread.ofPlatform().daemon().name("mlog-shrinker").start(work), 2L << 30);
+    }
+
+    RealFileShrinker(Executor thread, long minFreeBytes) {
+        this.thread = thread;
+        this.minFreeBytes = minFreeBytes;
+    }
 
     /** See {@link FileStore#deleteGradually}. */
     void delete(FileStore store, Path path) throws IOException {
-        try (FileChannel file = openIfLargeAndUnshared(path)) {
+        FileChannel file = openIfLargeAndUnshared(path);
+        boolean waits = false;
+        try {
             store.delete(path);
             Path directory = path.getParent();
-            if (file == null || directory == null) {
-                return;
+            if (file != null && directory != null) {
+                // Otherwise a power loss could bring back a name of the shortened file.
+                store.syncDirectory(directory);
+                waits = add(new Unlinked(file, file.size()), store.usableBytes(directory));
             }
-            // Otherwise a power loss could bring back a name of the shortened file.
-            store.syncDirectory(directory);
-            for (long steps = (file.size() - 1) / STEP_BYTES;
-                    steps > 0 && mayStep(store.uptimeMs());
-                    steps--) {
-                file.truncate(steps * STEP_BYTES);
-                LockSupport.parkNanos(PAUSE.toNanos());
+        } finally {
+            if (file != null && !waits) {
+                file.close();
             }
         }
     }
@@ -63,12 +85,32 @@ final class RealFileShrinker {
         }
     }
 
-    synchronized boolean mayStep(long nowMs) {
-        long next = Math.max(usedUntilMs, nowMs - BURST_STEPS * MS_PER_STEP) + MS_PER_STEP;
-        if (next > nowMs) {
+    private synchronized boolean add(Unlinked next, long freeBytes) {
+        long bytes = next.bytes() + waiting.stream().mapToLong(Unlinked::bytes).sum();
+        if (waiting.size() == MAX_FILES || freeBytes - bytes < minFreeBytes) {
             return false;
         }
-        usedUntilMs = next;
-        return true;
+        if (waiting.isEmpty()) {
+            thread.execute(() -> shrinkFrom(next));
+        }
+        return waiting.add(next);
+    }
+
+    private void shrinkFrom(Unlinked first) {
+        for (Unlinked next = first; next != null; next = finishFirst()) {
+            try (FileChannel file = next.file()) {
+                for (long steps = (next.bytes() - 1) / STEP_BYTES; steps > 0; steps--) {
+                    file.truncate(steps * STEP_BYTES);
+                    LockSupport.parkNanos(PAUSE.toNanos());
+                }
+            } catch (IOException e) {
+                LOG.debug("a deleted file could not be shrunk, so it was freed at once", e);
+            }
+        }
+    }
+
+    private synchronized @Nullable Unlinked finishFirst() {
+        waiting.remove();
+        return waiting.peek();
     }
 }

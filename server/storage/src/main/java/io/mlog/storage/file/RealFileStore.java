@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operating system's files. The only state is the locks of this process, and the pace of
- * deletions.
+ * The operating system's files. The only state is the locks of this process, and the deleted files
+ * that still shrink.
  *
  * <p>What a start does for each of thousands of logs goes through {@code java.io}: it has a
  * fraction of the Java code of channels and streams, which a young JVM must interpret and compile.
@@ -49,7 +49,15 @@ public final class RealFileStore implements FileStore {
                     StandardOpenOption.WRITE,
                     StandardOpenOption.CREATE_NEW);
 
-    private final RealFileShrinker shrinker = new RealFileShrinker();
+    private final RealFileShrinker shrinker;
+
+    public RealFileStore() {
+        this(new RealFileShrinker());
+    }
+
+    RealFileStore(RealFileShrinker shrinker) {
+        this.shrinker = shrinker;
+    }
 
     @Override
     public StoreFile open(Path file, Open how) throws IOException {

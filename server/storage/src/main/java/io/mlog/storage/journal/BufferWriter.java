@@ -12,6 +12,11 @@ final class BufferWriter {
     private static final long PERIOD_MS = 100;
     private static final int FILES_PER_STEP = 40;
 
+    // A few records in each of many files, as after the creation of a large topic, are not worth a
+    // write yet. They wait, so that the requests of such a burst get the CPU first.
+    private static final int SPARSE_BYTES_PER_FILE = 4096;
+    private static final long SPARSE_WAIT_MS = 5000;
+
     /** The buffer gives up its pages after this long without an append. */
     private static final long UNUSED_MS = 5000;
 
@@ -21,6 +26,7 @@ final class BufferWriter {
     private final long minFreeBytes;
 
     private long dueMs = Long.MIN_VALUE;
+    private long fewFilesAtMs;
     private long lastEnd;
     private long lastAppendMs;
     private boolean resting = true;
@@ -48,8 +54,11 @@ final class BufferWriter {
             dueMs = nowMs + PERIOD_MS;
             hasSpace = journal.hasFreeBytes(minFreeBytes);
         }
+        if (resting || buffer.unwrittenFiles() <= FILES_PER_STEP) {
+            fewFilesAtMs = nowMs;
+        }
         // After a rest, the first append has only just arrived.
-        if ((due && !resting) || isUrgent()) {
+        if ((due && !resting && !waitsForMore(nowMs)) || isUrgent()) {
             failing = false;
             for (BufferedFile file : buffer.oldestFiles(FILES_PER_STEP)) {
                 failing |= !file.tryWriteBuffered();
@@ -69,6 +78,14 @@ final class BufferWriter {
             return JournalCheckpointer.IDLE;
         }
         return isUrgent() ? 0 : dueMs - nowMs;
+    }
+
+    private boolean waitsForMore(long nowMs) {
+        int files = buffer.unwrittenFiles();
+        return files > FILES_PER_STEP
+                && !failing
+                && nowMs - fewFilesAtMs < SPARSE_WAIT_MS
+                && buffer.unwrittenBytes() < (long) files * SPARSE_BYTES_PER_FILE;
     }
 
     /** A failed write is repeated only in the next period. */

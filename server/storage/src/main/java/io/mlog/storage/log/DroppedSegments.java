@@ -56,7 +56,7 @@ final class DroppedSegments {
         return reap(false);
     }
 
-    /** As {@link #reap}, for a background thread, which pauses while it frees large files. */
+    /** As {@link #reap}, but the space of large files may return a little later. */
     void reapGradually() {
         reap(true);
     }

@@ -202,11 +202,7 @@ final class LogTruncator {
                     log.startAt(start);
                     log.epochs(epochs);
                     if (shortened) {
-                        // The log has no active segment, and only a recovery can give it one.
-                        throw log.health()
-                                .fail(
-                                        "resetting the log failed",
-                                        new IOException("the disk is full"));
+                        reopen(list[list.length - 1]);
                     }
                 });
         // Dropping an empty segment frees no space, so a full disk could reject its replacement.
@@ -216,6 +212,15 @@ final class LogTruncator {
         }
         log.segments().active().force();
         log.store().syncDirectory(log.directory());
+    }
+
+    /** Makes the last segment active, so that half of a restart leaves a truncated log. */
+    private void reopen(Segment last) throws IOException {
+        last.truncate(last.end(), last.maxTimestamp());
+        log.written(last);
+        last.force();
+        log.endAt(last.end().offset());
+        flush.namesChanged();
     }
 
     /** Drops the segments from index {@code first}, or moves them to {@link KeptSegments}. */
@@ -276,7 +281,7 @@ final class LogTruncator {
      * When the disk has no space for the checkpoints nothing is truncated, and the log keeps
      * working.
      */
-    private void saveCheckpoints(long endOffset, Runnable undo) throws IOException {
+    private void saveCheckpoints(long endOffset, LogFlush.Action undo) throws IOException {
         try {
             log.context().highWatermark().lowerTo(endOffset);
             log.context().recoveryPoints().write();

@@ -245,7 +245,16 @@ public final class PartitionLog {
      */
     public void restartAt(long offset, boolean keep) {
         log.health().check();
-        cut("resetting the log to offset " + offset, () -> truncator.restartAt(offset, keep));
+        long end = logEndOffset();
+        try {
+            cut("resetting the log to offset " + offset, () -> truncator.restartAt(offset, keep));
+        } catch (MlogException failure) {
+            if (logEndOffset() < end && offlineReason().isEmpty()) {
+                // A full disk has allowed only the truncation.
+                cut("rebuilding the producer state", () -> {});
+            }
+            throw failure;
+        }
         log.health().whole();
     }
 

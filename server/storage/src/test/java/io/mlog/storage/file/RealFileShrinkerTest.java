@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -17,17 +18,22 @@ import org.junit.jupiter.api.io.TempDir;
 class RealFileShrinkerTest {
     private static final long SIZE = 3 * STEP_BYTES + 1;
 
-    private final FileStore store = new FileCache(new RealFileStore(), 2, Runnable::run);
+    private final FileStore store = new RealFileStore();
+    private final List<Runnable> background = new ArrayList<>();
+    private final RealFileShrinker shrinker = new RealFileShrinker(background::add, Long.MIN_VALUE);
 
     @TempDir Path folder;
 
     @Test
-    void aLargeFileLosesItsNameAndShrinksToOneStep() throws IOException {
+    void aLargeFileLosesItsNameAtOnceAndShrinksInTheBackground() throws IOException {
         Path path = folder.resolve("segment");
         try (StoreFile observed = large(path)) {
-            store.deleteGradually(path);
-
+            shrinker.delete(store, path);
             assertThat(path).doesNotExist();
+            assertThat(observed.size()).isEqualTo(SIZE);
+
+            background.forEach(Runnable::run);
+
             assertThat(observed.size()).isEqualTo(STEP_BYTES);
         }
     }
@@ -37,20 +43,56 @@ class RealFileShrinkerTest {
         Path backup = folder.resolve("backup");
         large(backup).close();
 
-        store.deleteGradually(Files.createLink(folder.resolve("hard"), backup));
-        store.deleteGradually(Files.createSymbolicLink(folder.resolve("soft"), backup));
-        store.deleteGradually(folder.resolve("missing"));
+        shrinker.delete(store, Files.createLink(folder.resolve("hard"), backup));
+        shrinker.delete(store, Files.createSymbolicLink(folder.resolve("soft"), backup));
+        shrinker.delete(store, folder.resolve("missing"));
+        background.forEach(Runnable::run);
 
         assertThat(store.list(folder)).containsExactly(backup);
         assertThat(Files.size(backup)).isEqualTo(SIZE);
     }
 
     @Test
-    void stepsAreLimitedToABurstAndThenToARate() {
-        RealFileShrinker shrinker = new RealFileShrinker();
+    void oneThreadServesALimitedNumberOfFiles() throws IOException {
+        Path path = folder.resolve("segment");
+        for (int i = 0; i < RealFileShrinker.MAX_FILES; i++) {
+            large(path).close();
+            shrinker.delete(store, path);
+        }
+        try (StoreFile oneTooMany = large(path)) {
+            shrinker.delete(store, path);
 
-        assertThat(IntStream.range(0, 1000).filter(_ -> shrinker.mayStep(0))).hasSize(150);
-        assertThat(IntStream.range(0, 1000).filter(_ -> shrinker.mayStep(1000))).hasSize(50);
+            assertThat(background).hasSize(1);
+            background.forEach(Runnable::run);
+            assertThat(oneTooMany.size()).isEqualTo(SIZE);
+        }
+    }
+
+    @Test
+    void noFileWaitsOnADiskThatIsNearlyFull() throws IOException {
+        Path path = folder.resolve("segment");
+        large(path).close();
+
+        new RealFileShrinker(background::add, Long.MAX_VALUE).delete(store, path);
+
+        assertThat(path).doesNotExist();
+        assertThat(background).isEmpty();
+    }
+
+    @Test
+    void aSegmentThatIsStillReadDoesNotShrinkWithItsDirectory() throws IOException {
+        FileStore cache = new FileCache(new RealFileStore(shrinker), 2, Runnable::run);
+        Path log = Files.createDirectory(folder.resolve("orders-0"));
+        large(log.resolve("1.log")).close();
+        try (StoreFile unused = large(log.resolve("0.log"));
+                StoreFile read = cache.openCached(log.resolve("1.log"), FileStore.Open.READ)) {
+            cache.deleteLogDirectory(log);
+            background.forEach(Runnable::run);
+
+            assertThat(log).doesNotExist();
+            assertThat(unused.size()).isEqualTo(STEP_BYTES);
+            assertThat(read.size()).isEqualTo(SIZE);
+        }
     }
 
     private StoreFile large(Path path) throws IOException {

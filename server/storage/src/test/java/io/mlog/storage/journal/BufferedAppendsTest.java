@@ -38,23 +38,36 @@ class BufferedAppendsTest {
     }
 
     @Test
-    void twentyBatchesForEachOfAHundredLogsTakeOneWriteForEachLog() throws IOException {
+    void fiftyBatchesForEachOfAHundredLogsTakeOneWriteForEachLog() throws IOException {
         PartitionLog[] logs = logs(100);
         AtomicInteger writes = new AtomicInteger();
         disk.faults().duringWrite(writes::incrementAndGet);
 
-        for (int round = 0; round < 20; round++) {
+        for (int round = 0; round < 50; round++) {
             Arrays.stream(logs).forEach(log -> buffer(log, 1));
             assertThat(journaled.flush(logs)).isTrue();
         }
-        assertThat(writes).as("the journal's rounds").hasValue(20);
+        assertThat(writes).as("the journal's rounds").hasValue(50);
 
         journaled.after(100);
-        assertThat(writes).as("the writes are paced").hasValue(20 + 40);
+        assertThat(writes).as("the writes are paced").hasValue(50 + 40);
         journaled.after(100);
         journaled.after(100);
-        assertThat(writes).hasValue(20 + 100);
+        assertThat(writes).hasValue(50 + 100);
         assertThat(logs).noneMatch(PartitionLog::hasBufferedAppends);
+    }
+
+    @Test
+    void singleBatchesInManyLogsWaitFiveSecondsForTheirWrites() throws IOException {
+        PartitionLog[] logs = logs(100);
+        Arrays.stream(logs).forEach(log -> buffer(log, 1));
+
+        journaled.after(100);
+        journaled.after(4000);
+        assertThat(logs).allMatch(PartitionLog::hasBufferedAppends);
+
+        journaled.after(1000);
+        assertThat(logs).filteredOn(PartitionLog::hasBufferedAppends).hasSize(60);
     }
 
     @Test
