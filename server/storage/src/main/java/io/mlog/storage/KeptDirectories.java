@@ -111,8 +111,9 @@ public final class KeptDirectories {
             return false;
         }
         store.createDirectories(directory);
-        state.write(store, directory, true);
-        CheckedFile.replaceLazily(
+        CheckedFile.createLazily(
+                store, directory.resolve(KeptState.FILE), FileKind.KEPT_STATE, state.encode());
+        CheckedFile.createLazily(
                 store,
                 directory.resolve(PartitionName.FILE),
                 FileKind.PARTITION_METADATA,

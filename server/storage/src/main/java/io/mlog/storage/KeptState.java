@@ -90,15 +90,20 @@ public record KeptState(
 
     /** Writes the file. A log that never had a record has nothing to lose, and needs no fsync. */
     public void write(FileStore store, Path directory, boolean neverUsed) throws IOException {
-        LogPosition point = durable == null ? new LogPosition(-1, 0, 0) : durable;
-        ByteBuffer body = ByteBuffer.allocate(BYTES).putLong(startOffset).putLong(committedOffset);
-        body.putInt(exactEpoch).put((byte) (outsideIsr ? 1 : 0));
-        body.putLong(point.segmentBase()).putInt(point.position()).putLong(point.offset()).flip();
+        ByteBuffer body = encode();
         if (neverUsed) {
             CheckedFile.replaceLazily(store, directory.resolve(FILE), FileKind.KEPT_STATE, body);
         } else {
             CheckedFile.replace(store, directory.resolve(FILE), FileKind.KEPT_STATE, body);
         }
+    }
+
+    ByteBuffer encode() {
+        LogPosition point = durable == null ? new LogPosition(-1, 0, 0) : durable;
+        ByteBuffer body = ByteBuffer.allocate(BYTES).putLong(startOffset).putLong(committedOffset);
+        body.putInt(exactEpoch).put((byte) (outsideIsr ? 1 : 0));
+        body.putLong(point.segmentBase()).putInt(point.position()).putLong(point.offset());
+        return body.flip();
     }
 
     /** Reads the body of the file. */

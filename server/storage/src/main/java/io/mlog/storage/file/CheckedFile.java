@@ -81,6 +81,14 @@ public final class CheckedFile {
         write(store, path, kind, body, false);
     }
 
+    /** Creates a file that must not exist, without waiting for the disk. */
+    public static void createLazily(FileStore store, Path path, FileKind kind, ByteBuffer body)
+            throws IOException {
+        try (StoreFile file = store.open(path, FileStore.Open.CREATE)) {
+            file.write(encode(kind, body), 0);
+        }
+    }
+
     private static void write(
             FileStore store, Path path, FileKind kind, ByteBuffer body, boolean durable)
             throws IOException {
