@@ -363,6 +363,7 @@ final class BrokerStart {
                 workers.bounded(
                         "mlog-evict-", FileCache.EVICTORS, FileCache.EVICTORS, OnFailure.LOG);
         closing.onEnd(evictions::shutdown);
+        given.files().deleteGraduallyOn(workers.bounded("mlog-shrinker", 1, 1, OnFailure.LOG));
         int limit = FileDescriptors.ofProcess().forSegments(config.network().maxConnections());
         FileCache cache = new FileCache(given.files(), limit, evictions);
         metrics.add(new FileCacheMetrics(cache));

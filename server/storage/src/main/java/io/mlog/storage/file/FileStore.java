@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * Every access of this module to a disk. {@link RealFileStore} uses the operating system; the disk
@@ -113,6 +114,9 @@ public interface FileStore {
      * must not be open or mapped, because a reader would see it shrink.
      */
     void deleteGradually(Path file) throws IOException;
+
+    /** Provides the thread for {@link #deleteGradually}, which frees files at once without it. */
+    default void deleteGraduallyOn(Executor background) {}
 
     /** Makes the names in a directory durable. */
     void syncDirectory(Path directory) throws IOException;

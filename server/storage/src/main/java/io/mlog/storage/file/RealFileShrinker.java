@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,22 +37,21 @@ final class RealFileShrinker {
 
     private static final Duration PAUSE = Duration.ofMillis(5);
 
-    private final Executor thread;
     private final long minFreeBytes;
+    private @Nullable Executor thread; // guarded by this
 
     /** The first file is the one that shrinks. Guarded by this. */
     private final Deque<Unlinked> waiting = new ArrayDeque<>(0);
 
     private record Unlinked(FileChannel file, long bytes) {}
 
-    /** Has a thread only while files wait, and leaves at least 2 GiB of a disk free. */
-    RealFileShrinker() {
-        this(work -> Thread.ofPlatform().daemon().name("mlog-shrinker").start(work), 2L << 30);
+    /** Frees every file at once until it has a thread. */
+    RealFileShrinker(long minFreeBytes) {
+        this.minFreeBytes = minFreeBytes;
     }
 
-    RealFileShrinker(Executor thread, long minFreeBytes) {
-        this.thread = thread;
-        this.minFreeBytes = minFreeBytes;
+    synchronized void runOn(Executor background) {
+        thread = background;
     }
 
     /** See {@link FileStore#deleteGradually}. */
@@ -87,11 +87,15 @@ final class RealFileShrinker {
 
     private synchronized boolean add(Unlinked next, long freeBytes) {
         long bytes = next.bytes() + waiting.stream().mapToLong(Unlinked::bytes).sum();
-        if (waiting.size() == MAX_FILES || freeBytes - bytes < minFreeBytes) {
+        if (thread == null || waiting.size() == MAX_FILES || freeBytes - bytes < minFreeBytes) {
             return false;
         }
-        if (waiting.isEmpty()) {
-            thread.execute(() -> shrinkFrom(next));
+        try {
+            if (waiting.isEmpty()) {
+                thread.execute(() -> shrinkFrom(next));
+            }
+        } catch (RejectedExecutionException stopping) {
+            return false;
         }
         return waiting.add(next);
     }

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +50,12 @@ public final class RealFileStore implements FileStore {
                     StandardOpenOption.WRITE,
                     StandardOpenOption.CREATE_NEW);
 
+    private static final long MIN_FREE_BYTES_TO_SHRINK = 2L << 30;
+
     private final RealFileShrinker shrinker;
 
     public RealFileStore() {
-        this(new RealFileShrinker());
+        this(new RealFileShrinker(MIN_FREE_BYTES_TO_SHRINK));
     }
 
     RealFileStore(RealFileShrinker shrinker) {
@@ -142,6 +145,11 @@ public final class RealFileStore implements FileStore {
     @Override
     public void deleteGradually(Path file) throws IOException {
         shrinker.delete(this, file);
+    }
+
+    @Override
+    public void deleteGraduallyOn(Executor background) {
+        shrinker.runOn(background);
     }
 
     @Override

@@ -20,7 +20,7 @@ class RealFileShrinkerTest {
 
     private final FileStore store = new RealFileStore();
     private final List<Runnable> background = new ArrayList<>();
-    private final RealFileShrinker shrinker = new RealFileShrinker(background::add, Long.MIN_VALUE);
+    private final RealFileShrinker shrinker = shrinker(Long.MIN_VALUE);
 
     @TempDir Path folder;
 
@@ -73,7 +73,7 @@ class RealFileShrinkerTest {
         Path path = folder.resolve("segment");
         large(path).close();
 
-        new RealFileShrinker(background::add, Long.MAX_VALUE).delete(store, path);
+        shrinker(Long.MAX_VALUE).delete(store, path);
 
         assertThat(path).doesNotExist();
         assertThat(background).isEmpty();
@@ -93,6 +93,12 @@ class RealFileShrinkerTest {
             assertThat(unused.size()).isEqualTo(STEP_BYTES);
             assertThat(read.size()).isEqualTo(SIZE);
         }
+    }
+
+    private RealFileShrinker shrinker(long minFreeBytes) {
+        RealFileShrinker created = new RealFileShrinker(minFreeBytes);
+        created.runOn(background::add);
+        return created;
     }
 
     private StoreFile large(Path path) throws IOException {
