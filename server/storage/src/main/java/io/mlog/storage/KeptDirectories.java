@@ -99,9 +99,9 @@ public final class KeptDirectories {
     }
 
     /**
-     * Creates a directory without segments, which shows that this replica had no records. Needs no
-     * fsync: after a power loss, the start creates it again if the log is still listed as new.
-     * Otherwise an undeletion at worst reports that the replica is missing.
+     * Creates a directory without segments, which shows that this replica had no records. Only the
+     * names in it are fsynced. Its own name becomes durable when the log leaves the saved list of
+     * new logs; after an earlier power loss, the start creates it again.
      *
      * @return false if the partition already has a kept directory
      */
@@ -118,6 +118,7 @@ public final class KeptDirectories {
                 directory.resolve(PartitionName.FILE),
                 FileKind.PARTITION_METADATA,
                 name.encode());
+        store.syncDirectory(directory);
         return true;
     }
 

@@ -149,7 +149,7 @@ public final class KeptTransitions {
                         && checkpoints.savedHighWatermark(partition.name()) == 0);
     }
 
-    /** Makes a closed log a kept directory, durably unless it never had records or files. */
+    /** Makes a closed log a kept directory, in a way that survives a power loss. */
     public void keep(Closed closed) throws IOException {
         Closed log = written(closed);
         FoundPartition partition = log.partition();

@@ -251,14 +251,14 @@ class DeferredFilesTest {
     }
 
     @Test
-    void aDeletedLogWithoutRecordsIsKeptWithoutAnFsync() throws IOException {
+    void aDeletedLogWithoutRecordsIsKeptWithOneFsync() throws IOException {
         KeptTransitions transitions = disk.directory.keptTransitions();
         KeptTransitions.Closed closed = transitions.close(create(), 0, 7);
         disk.faults().duringForce(fsyncs::incrementAndGet);
 
         transitions.keep(closed);
 
-        assertThat(fsyncs).hasValue(0);
+        assertThat(fsyncs).hasValue(1);
         TopicIdPartition id = new TopicIdPartition(ID, 0);
         assertThat(disk.directory.kept().hasWhole(id)).isTrue();
         assertThat(disk.directory.kept().state(id).exactEpoch()).isEqualTo(7);
