@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
  *
  * <p>After corruption, the search tries every position. The checksum does not cover a base offset,
  * and a record's value can look like a batch. A batch after corruption therefore counts only if an
- * adjacent batch or the end of the file confirms its offset, and no later batch contradicts it.
+ * adjacent batch or the end of the file confirms its offset, and no later batch contradicts it. A
+ * saved file has no known end offset, so the corrupt batch's header must confirm its last batch.
  *
  * @param runs in offset order, each of at most {@value #RUN_BYTES} bytes or one batch
  * @param compactedEnd the offset after the last batch from which records were removed; 0 if none
@@ -30,6 +31,8 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
 
     /** A failing disk can take seconds for each read. */
     private static final int MAX_FAILED_BLOCKS = 64;
+
+    private static final long UNKNOWN_END = Long.MAX_VALUE;
 
     /** Adjacent batches. */
     public record Run(BatchBoundary from, BatchBoundary to) {
@@ -56,7 +59,7 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
 
     /** Reads a file of saved batches, whose first batch may begin below the offset in its name. */
     public static IntactBatches ofSaved(StoreFile file, long namedOffset) throws IOException {
-        var end = new BatchBoundary(Long.MAX_VALUE, (int) Math.min(file.size(), Integer.MAX_VALUE));
+        var end = new BatchBoundary(UNKNOWN_END, (int) Math.min(file.size(), Integer.MAX_VALUE));
         return new Search(file, end, LeaderEpochs.EMPTY).run(new BatchBoundary(namedOffset, 0), 0);
     }
 
@@ -114,6 +117,9 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
                 BatchBoundary last = follow(start, chain);
                 if (start.equals(first)
                         || last.equals(end)
+                        || (last.position() == end.position()
+                                && end.offset() == UNKNOWN_END
+                                && precedes(runs.isEmpty() ? first : runs.getLast().to, start))
                         || last.position() > position + firstBytes) {
                     runs.addAll(chain);
                     floor = last.offset();
@@ -122,6 +128,21 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
                 position = last.position();
             }
             return new IntactBatches(List.copyOf(runs), compactedEnd, failedReads > 0);
+        }
+
+        /**
+         * Whether the header of a corrupt batch says that it ends at the offset of {@code next}.
+         * Two fields say so, and the corruption may be in one of them.
+         */
+        private boolean precedes(BatchBoundary corrupt, BatchBoundary next) throws IOException {
+            if (next.position() - corrupt.position() < BatchHeader.SIZE) {
+                return false;
+            }
+            int at = load(corrupt.position(), BatchHeader.SIZE);
+            long offsets = next.offset() - corrupt.offset();
+            return offsets > 0
+                    && (BatchHeader.lastOffsetDelta(window, at) + 1L == offsets
+                            || BatchHeader.recordCount(window, at) == offsets);
         }
 
         /** Adds the batch in the header and those that continue it, and returns their end. */
