@@ -197,7 +197,8 @@ public final class KafkaApi {
      * @param request one frame without its 4 length bytes, from position to limit, big-endian; heap
      *     or direct, writable (base offsets are assigned in place), used until this returns
      * @param reply called exactly once, on this thread or another (which must not be blocked).
-     *     After {@code cancel} it is not called, or called with a reply that must be released
+     *     After {@code cancel} it is not called, or called with a reply that must be released. It
+     *     is not called for a {@linkplain KafkaConnection#postpone postponed} request
      * @return to be cancelled when the connection closes before the reply; a listener keeps it with
      *     the place that the reply will take, and drops both together
      */

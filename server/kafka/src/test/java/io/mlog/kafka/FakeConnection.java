@@ -15,6 +15,7 @@ final class FakeConnection implements KafkaConnection {
     Throttle throttle = security;
     private String software = "unknown";
     boolean ending;
+    boolean mayPostpone = true;
     private final Map<Object, Runnable> closeActions = new HashMap<>();
     final Runnable whenClosed = () -> closeActions.values().forEach(Runnable::run);
 
@@ -51,6 +52,11 @@ final class FakeConnection implements KafkaConnection {
     @Override
     public void endAfterReply() {
         ending = true;
+    }
+
+    @Override
+    public boolean postpone(long maxWaitMs) {
+        return mayPostpone;
     }
 
     @Override

@@ -212,6 +212,28 @@ final class ProduceTest {
         }
     }
 
+    @Test
+    void aRequestWaitsUntouchedWhileThisBrokerMayBeAboutToLead() {
+        kafka.topics.pendingLeaderships = List.of(ORDERS);
+        for (int version : List.of(9, 13)) {
+            kafka.sendOnly(frame(version, -1, Requests.batch("a")));
+        }
+        assertThat(kafka.replies).isEmpty();
+        assertThat(kafka.records.produces).isEmpty();
+
+        kafka.connection.mayPostpone = false;
+        kafka.records.errors.put(ORDERS, ErrorCode.NOT_LEADER);
+        assertThat(produce(13, -1, Requests.batch("a")).errorCode())
+                .isEqualTo(ErrorCode.NOT_LEADER.kafkaCode());
+    }
+
+    @Test
+    void aLeaderChangeOfAnotherPartitionDelaysNoRequest() {
+        kafka.topics.pendingLeaderships = List.of(new TopicPartition("orders", 1));
+
+        assertThat(produce(13, -1, Requests.batch("a")).errorCode()).isZero();
+    }
+
     /** Java producers give a batch up for good on BROKER_NOT_AVAILABLE. */
     @Test
     void aBrokerThatStopsSendsWritersToWhoeverLeads() {

@@ -29,7 +29,17 @@ public final class HostedPartitions {
     private final AtomicLong changes = new AtomicLong();
     private final AtomicLong lostRecords = new AtomicLong();
 
+    private volatile long rolesIndex;
     private volatile Predicate<TopicPartition> othersHave = name -> false;
+
+    /** The index of the metadata from which all hosted replicas have taken their roles. */
+    public long rolesIndex() {
+        return rolesIndex;
+    }
+
+    public void rolesIndex(long index) {
+        rolesIndex = index;
+    }
 
     /** The hosted replica of that name, null when there is none. */
     public @Nullable Partition find(TopicPartition name) {

@@ -84,6 +84,11 @@ public final class Partition implements FetchTarget, Prefetchable {
         return writer.prefetch();
     }
 
+    /** The broker that hosts this replica. */
+    public int brokerId() {
+        return replica.context().self().brokerId();
+    }
+
     /** The log, for lookups by time and for the store that opened it. */
     public PartitionLog log() {
         return replica.log();

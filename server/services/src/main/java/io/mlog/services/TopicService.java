@@ -2,6 +2,7 @@ package io.mlog.services;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,6 +28,16 @@ public interface TopicService {
      */
     default CompletableFuture<Long> leadersApplied(long index, long timeoutMs) {
         return actedOn(index, timeoutMs);
+    }
+
+    /** Whether a committed metadata change has not reached this broker's partitions yet. */
+    default boolean isApplyingMetadata() {
+        return false;
+    }
+
+    /** Whether that change may make a replica on this broker, which does not lead, the leader. */
+    default boolean mayLeadSoon(TopicPartition partition) {
+        return false;
     }
 
     /**

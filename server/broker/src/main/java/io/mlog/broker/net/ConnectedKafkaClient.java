@@ -7,6 +7,9 @@ import io.mlog.services.Throttle;
 import io.netty.channel.Channel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses of a Kafka connection, its client's name, and whether it is to end. Owner: its
@@ -14,6 +17,7 @@ import java.util.Map;
  */
 final class ConnectedKafkaClient implements KafkaConnection {
     private final FramedConnection connection;
+    private final LongSupplier nanoTime;
     private final HostPort localAddress;
     private final HostPort remoteAddress;
     private String software = "unknown";
@@ -21,8 +25,15 @@ final class ConnectedKafkaClient implements KafkaConnection {
     private volatile boolean ending;
     private boolean bareTokens;
 
-    ConnectedKafkaClient(FramedConnection connection) {
+    /** When the first of the latest requests wished to wait; null after a request that did not. */
+    private @Nullable Long waitingSinceNanos;
+
+    private boolean wishedToWait;
+    private boolean postponed;
+
+    ConnectedKafkaClient(FramedConnection connection, LongSupplier nanoTime) {
         this.connection = connection;
+        this.nanoTime = nanoTime;
         Channel channel = connection.channel();
         localAddress = Addresses.of(channel.localAddress());
         remoteAddress = Addresses.of(channel.remoteAddress());
@@ -76,6 +87,27 @@ final class ConnectedKafkaClient implements KafkaConnection {
     @Override
     public void whenClosed(Object owner, Runnable action) {
         whenClosed.put(owner, action);
+    }
+
+    @Override
+    public boolean postpone(long maxWaitMs) {
+        long nowNanos = nanoTime.getAsLong();
+        if (waitingSinceNanos == null) {
+            waitingSinceNanos = nowNanos;
+        }
+        wishedToWait = true;
+        postponed = nowNanos - waitingSinceNanos < TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
+        return postponed;
+    }
+
+    /** Whether the request that was just handled is postponed. Call it once after each. */
+    boolean takePostponed() {
+        if (!wishedToWait) {
+            waitingSinceNanos = null;
+            return false;
+        }
+        wishedToWait = false;
+        return postponed;
     }
 
     /** The connection has closed. */

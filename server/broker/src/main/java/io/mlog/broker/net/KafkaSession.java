@@ -44,7 +44,7 @@ final class KafkaSession implements ProtocolSession {
     KafkaSession(FramedConnection connection, ListenerContext context) {
         this.connection = connection;
         this.context = context;
-        this.peer = new ConnectedKafkaClient(connection);
+        this.peer = new ConnectedKafkaClient(connection, context.nanoTime());
         this.maxInFlight = context.limits().maxRequestsInFlight();
     }
 
@@ -88,9 +88,15 @@ final class KafkaSession implements ProtocolSession {
 
     @Override
     public boolean request(ByteBuffer payload) {
+        int start = payload.position();
         int sizeBytes = payload.remaining();
         Place place = newPlace(payload);
         WaitingFetch waiting = context.gate().kafka().handle(payload, peer, place);
+        if (peer.takePostponed()) {
+            places.removeLast();
+            payload.limit(start + sizeBytes).position(start);
+            return false;
+        }
         if (place.reply == null) {
             place.waiting = waiting;
             // A waiting produce request does not hold its records.

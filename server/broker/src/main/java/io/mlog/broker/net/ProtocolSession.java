@@ -13,7 +13,7 @@ interface ProtocolSession {
     /**
      * Takes a request; the payload may be used only during the call.
      *
-     * @return false if other work holds the memory that it needs: offer it again later
+     * @return false if it must wait, for memory or for a leader change: offer it again later
      */
     boolean request(ByteBuffer payload);
 

@@ -9,6 +9,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigNames;
 import io.mlog.services.NewTopic;
@@ -76,6 +77,16 @@ public final class ClientTopics implements TopicService {
     @Override
     public CompletableFuture<Long> actedOn(long index, long timeoutMs) {
         return topics.actedOn(index, timeoutMs);
+    }
+
+    @Override
+    public boolean isApplyingMetadata() {
+        return topics.isApplyingMetadata();
+    }
+
+    @Override
+    public boolean mayLeadSoon(TopicPartition partition) {
+        return topics.mayLeadSoon(partition);
     }
 
     @Override

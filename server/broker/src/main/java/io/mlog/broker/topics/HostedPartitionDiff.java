@@ -99,6 +99,7 @@ final class HostedPartitionDiff {
                 changed(delta, image, configured || !delta.brokers().isEmpty());
         changed.forEach(
                 (topic, partitions) -> work.addAll(change(image, topic, partitions, configured)));
+        hosted.rolesIndex(image.appliedIndex());
         long before = acted.appliedIndex();
         defaults = present;
         acted = image;

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.features.tiering.TieringNotices;
@@ -13,7 +14,9 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicName;
+import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.partitions.UnopenedReplica;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.NewTopic;
@@ -136,6 +139,25 @@ public final class MetadataTopics implements TopicService {
                     }
                     return image.appliedIndex();
                 });
+    }
+
+    @Override
+    public boolean isApplyingMetadata() {
+        return log.isApplying() || hosted.rolesIndex() < log.appliedIndex();
+    }
+
+    @Override
+    public boolean mayLeadSoon(TopicPartition name) {
+        Partition replica = hosted.find(name);
+        if (replica == null || replica.leadsNow()) {
+            return false;
+        }
+        // The command's result is unknown until it is applied, so this is read before the image.
+        boolean applying = log.isApplying();
+        PartitionImage known = log.image().partition(name).orElse(null);
+        int self = replica.brokerId();
+        return known != null
+                && (known.leader() == self || (applying && known.isr().contains(self)));
     }
 
     @Override

@@ -26,6 +26,7 @@ final class FakeServices {
     final Map<String, Consumer<KafkaReply>> heldKafka = new ConcurrentHashMap<>();
     final List<String> cancelled = new CopyOnWriteArrayList<>();
     final AtomicInteger taken = new AtomicInteger();
+    volatile long waitMs = Long.MAX_VALUE;
     volatile FakeSlice slice = FakeSlice.inMemory(new byte[0]);
 
     void json(ByteBuffer request, JsonExchange exchange) {
@@ -51,6 +52,9 @@ final class FakeServices {
     WaitingFetch kafka(ByteBuffer request, KafkaConnection connection, Consumer<KafkaReply> reply) {
         taken.incrementAndGet();
         String text = text(request.position(request.position() + 2));
+        if (text.startsWith("wait ") && connection.postpone(waitMs)) {
+            return WaitingFetch.NOT_WAITING;
+        }
         if (text.startsWith("hold ")) {
             heldKafka.put(text.substring(5), reply);
             return () -> cancelled.add(text.substring(5));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,6 +40,47 @@ class KafkaSessionTest {
             assertThat(peer.readTextFrame()).isEqualTo("a");
             assertThat(peer.readTextFrame()).isEqualTo("b");
             assertThat(peer.readTextFrame()).isEqualTo("c");
+        }
+    }
+
+    @Test
+    void aPostponedRequestIsHandledAgainBeforeTheLaterOnes() throws Exception {
+        // The larger request arrives in several reads.
+        for (String first : List.of("wait a", "wait " + "a".repeat(100_000))) {
+            try (ListenerFixture listener = ListenerFixture.serving();
+                    Peer peer = listener.connect()) {
+                send(peer, first);
+                send(peer, "hold b");
+                eventually("repeated", () -> listener.services.taken.get() >= 3);
+                assertThat(listener.services.heldKafka).isEmpty();
+                assertThat(peer.hasBytes()).isFalse();
+
+                listener.services.waitMs = 0;
+
+                assertThat(peer.readTextFrame()).isEqualTo(first);
+                eventually("taken", () -> listener.services.heldKafka.containsKey("b"));
+            }
+        }
+    }
+
+    @Test
+    void requestsThatWishToWaitOneAfterTheOtherShareOneLimit() throws Exception {
+        try (ListenerFixture listener = ListenerFixture.serving();
+                Peer peer = listener.connect()) {
+            listener.services.waitMs = 100;
+            send(peer, "wait a");
+            assertThat(peer.readTextFrame()).isEqualTo("wait a");
+            int taken = listener.services.taken.get();
+
+            send(peer, "wait b");
+            assertThat(peer.readTextFrame()).isEqualTo("wait b");
+            assertThat(listener.services.taken.get()).isEqualTo(taken + 1);
+
+            send(peer, "c");
+            send(peer, "wait d");
+            assertThat(peer.readTextFrame()).isEqualTo("c");
+            assertThat(peer.readTextFrame()).isEqualTo("wait d");
+            assertThat(listener.services.taken.get()).isGreaterThan(taken + 3);
         }
     }
 

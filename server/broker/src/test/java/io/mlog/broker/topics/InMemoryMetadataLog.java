@@ -16,6 +16,9 @@ public final class InMemoryMetadataLog implements MetadataLog {
     private final Consumer<MetadataImage> images;
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
+    /** Pretends that a command is being applied. */
+    public volatile boolean applying;
+
     public InMemoryMetadataLog(Consumer<MetadataImage> images) {
         this.images = images;
     }
@@ -36,6 +39,11 @@ public final class InMemoryMetadataLog implements MetadataLog {
     @Override
     public MetadataImage image() {
         return image;
+    }
+
+    @Override
+    public boolean isApplying() {
+        return applying;
     }
 
     @Override

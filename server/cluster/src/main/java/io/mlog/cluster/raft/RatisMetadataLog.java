@@ -98,6 +98,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     private final AtomicBoolean fatalTold = new AtomicBoolean();
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile MetadataImage image = MetadataImage.EMPTY;
+    private volatile boolean applying;
 
     private RatisMetadataLog(
             RaftSettings settings,
@@ -263,6 +264,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     @Override
     public MetadataImage image() {
         return image;
+    }
+
+    @Override
+    public boolean isApplying() {
+        return applying;
     }
 
     @Override
@@ -467,7 +473,12 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
         @Override
         public void committed(TermIndex entry) {
+            applying = true;
             guard.committed(entry);
+            // The followers apply a large command at the same time as this node.
+            if (server.info().isLeader()) {
+                followers.tellCommitted(entry.getIndex());
+            }
         }
 
         @Override
@@ -489,9 +500,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
         @Override
         public void advanced(TermIndex to) {
-            if (server.info().isLeader()) {
-                followers.tellCommitted(to.getIndex());
-            }
+            applying = false;
             applied.advance(to.getIndex());
             commands.termApplied(to.getTerm());
             privateFiles.restrictSoon();

@@ -163,6 +163,11 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     }
 
     @Override
+    public boolean isApplying() {
+        return present.isApplying();
+    }
+
+    @Override
     public Leadership leadership() {
         return present.leadership();
     }

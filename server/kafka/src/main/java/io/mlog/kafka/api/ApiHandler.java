@@ -26,7 +26,10 @@ public interface ApiHandler<Q> {
     /** Reads a request of one of those versions; throws any unchecked exception when malformed. */
     Q parse(Readable request, short version);
 
-    /** Must answer the call exactly once, now or later. Does not block. */
+    /**
+     * Must answer the call exactly once, now or later, unless it has {@linkplain
+     * KafkaConnection#postpone postponed} the request. Does not block.
+     */
     void answer(Q request, Call call);
 
     /**

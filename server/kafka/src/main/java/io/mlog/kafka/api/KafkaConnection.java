@@ -34,6 +34,15 @@ public interface KafkaConnection {
     /** Closes the connection after the next answer has been sent. Any thread. */
     void endAfterReply();
 
+    /**
+     * Leaves the present request and all later ones unread for a moment; it is then handled again.
+     * Only on the connection's event loop, before the request has had any effect.
+     *
+     * @param maxWaitMs the limit for the requests that wish to wait one after the other, together
+     * @return false if that time has passed, so that the request must be answered
+     */
+    boolean postpone(long maxWaitMs);
+
     /** Who the client is. */
     Login login();
 

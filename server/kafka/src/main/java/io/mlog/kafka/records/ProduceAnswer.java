@@ -62,6 +62,24 @@ final class ProduceAnswer {
         this.call = call;
     }
 
+    /** Whether this broker may be about to lead a partition that it would have to refuse now. */
+    boolean awaitsLeadership(ProduceRequest request) {
+        if (!topics.isApplyingMetadata()) {
+            return false;
+        }
+        for (TopicProduceData topic : request.topics()) {
+            String name = name(topic).orElse(null);
+            for (PartitionProduceData partition : topic.partitionData()) {
+                if (name != null
+                        && partition.index() >= 0
+                        && topics.mayLeadSoon(new TopicPartition(name, partition.index()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /**
      * Adds an entry for every partition; the command has the partitions that are not refused here.
      */

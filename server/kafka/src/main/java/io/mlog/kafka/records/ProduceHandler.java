@@ -24,6 +24,12 @@ import org.apache.kafka.common.protocol.Readable;
 public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     private static final ApiVersionRange VERSIONS = ApiVersionRange.of(ApiKeys.PRODUCE, 0, 13);
 
+    /**
+     * How long a request waits for this broker to apply a leader change that its client has already
+     * learned from another broker. After an error, the client would back off for longer.
+     */
+    private static final long LEADERSHIP_WAIT_MS = 500;
+
     private final RecordService records;
     private final TopicService topics;
     private final BrokerAddresses addresses;
@@ -82,6 +88,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             return;
         }
         ProduceAnswer answer = new ProduceAnswer(request.acks(), topics, addresses, call);
+        if (answer.awaitsLeadership(request) && call.connection().postpone(LEADERSHIP_WAIT_MS)) {
+            return;
+        }
         ProduceCommand command = answer.command(request, limits);
         if (command.partitions().isEmpty()) {
             answer.send();

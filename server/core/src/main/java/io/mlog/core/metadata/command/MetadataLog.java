@@ -51,6 +51,11 @@ public interface MetadataLog extends AutoCloseable {
         return image().appliedIndex();
     }
 
+    /** Whether this node is applying a command that {@link #image} does not show yet. */
+    default boolean isApplying() {
+        return false;
+    }
+
     /**
      * Sets the check that this node runs, while it is the controller, before it appends a command.
      * A rejected command is not applied; its submission fails or is refused.
