@@ -30,6 +30,7 @@ public final class HostedPartitions {
     private final AtomicLong lostRecords = new AtomicLong();
 
     private volatile long rolesIndex;
+    private volatile Runnable onSomeRolesTaken = () -> {};
     private volatile Predicate<TopicPartition> othersHave = name -> false;
 
     /** The index of the metadata from which all hosted replicas have taken their roles. */
@@ -39,6 +40,15 @@ public final class HostedPartitions {
 
     public void rolesIndex(long index) {
         rolesIndex = index;
+    }
+
+    /** The small topics have their new roles, and the large ones will take a while. */
+    public void someRolesTaken() {
+        onSomeRolesTaken.run();
+    }
+
+    void onSomeRolesTaken(Runnable listener) {
+        onSomeRolesTaken = listener;
     }
 
     /** The hosted replica of that name, null when there is none. */

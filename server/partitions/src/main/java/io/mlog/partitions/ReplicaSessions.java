@@ -52,6 +52,7 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
             RandomGenerator random,
             Consumer<Throwable> fatal) {
         this(partitions::find, metadata, timer, clock, maxRecords, random, fatal);
+        partitions.onSomeRolesTaken(this::metadataActed);
     }
 
     ReplicaSessions(

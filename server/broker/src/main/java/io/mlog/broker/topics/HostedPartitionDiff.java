@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,7 +83,6 @@ final class HostedPartitionDiff {
      */
     void act(MetadataImage image) {
         ImageDelta delta = ImageDelta.between(acted, image, brokerId);
-        InSyncNews.tell(acted, delta, brokerId);
         List<TopicPartition> work = new ArrayList<>();
         for (ImageDelta.Gone gone : delta.gone()) {
             hosted.forget(gone.name());
@@ -97,9 +98,17 @@ final class HostedPartitionDiff {
         boolean configured = !present.equals(defaults);
         Map<TopicImage, BitSet> changed =
                 changed(delta, image, configured || !delta.brokers().isEmpty());
-        changed.forEach(
-                (topic, partitions) -> work.addAll(change(image, topic, partitions, configured)));
+        boolean afterSmallTopic = false;
+        for (Map.Entry<TopicImage, BitSet> each : changed.entrySet()) {
+            boolean small = each.getKey().partitions().size() < LogBacklog.STEP_LOGS;
+            if (afterSmallTopic && !small) {
+                hosted.someRolesTaken();
+            }
+            afterSmallTopic = small;
+            work.addAll(change(image, each.getKey(), each.getValue(), configured));
+        }
         hosted.rolesIndex(image.appliedIndex());
+        InSyncNews.tell(acted, delta, brokerId);
         long before = acted.appliedIndex();
         defaults = present;
         acted = image;
@@ -192,25 +201,26 @@ final class HostedPartitionDiff {
 
     /** Indexes of the partitions to check, in an order that is the same on every broker. */
     private Map<TopicImage, BitSet> changed(ImageDelta delta, MetadataImage image, boolean all) {
-        Map<TopicImage, BitSet> changed = new TreeMap<>(LARGE_TOPICS_LAST);
+        Map<TopicId, BitSet> byId = new HashMap<>();
         for (ImageDelta.Replica replica : delta.changed()) {
-            add(changed, replica.topic(), replica.partition().partition());
+            add(byId, replica.topic().id(), replica.partition().partition());
         }
         for (UnopenedReplica each : hosted.unopened()) {
-            image.topic(each.topicId())
-                    .ifPresent(topic -> add(changed, topic, each.name().partition()));
+            add(byId, each.topicId(), each.name().partition());
         }
         if (all) {
             for (Partition each : hosted.all()) {
-                image.topic(each.topicId())
-                        .ifPresent(topic -> add(changed, topic, each.name().partition()));
+                add(byId, each.topicId(), each.name().partition());
             }
         }
+        Map<TopicImage, BitSet> changed = new TreeMap<>(LARGE_TOPICS_LAST);
+        byId.forEach((id, partitions) ->
+                image.topic(id).ifPresent(topic -> changed.put(topic, partitions)));
         return changed;
     }
 
-    private static void add(Map<TopicImage, BitSet> changed, TopicImage topic, int partition) {
-        changed.computeIfAbsent(topic, first -> new BitSet()).set(partition);
+    private static void add(Map<TopicId, BitSet> changed, TopicId topic, int partition) {
+        changed.computeIfAbsent(topic, _ -> new BitSet()).set(partition);
     }
 
     /**

@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.ReplicaSessions;
+import io.mlog.services.ReplicaFetchCommand;
+import io.mlog.services.ReplicaFetchPartition;
+import io.mlog.services.ReplicaFetched;
+import io.mlog.services.ReplicaIdentity;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +67,43 @@ final class ReconcilerOrderTest extends OneOfThreeBrokers {
 
         assertThat(leadsEarly).containsExactly(true);
         assertThat(hosted.all()).hasSize(MANY + 1).allMatch(each -> each.leading().isPresent());
+    }
+
+    @Test
+    void aFollowerOfASmallTopicIsServedBeforeALargeTopicHasItsNewLeaders() {
+        create("orders", ORDERS_ID, List.of(List.of(2, 1, 3)));
+        createLarge();
+        ReplicaSessions sessions =
+                new ReplicaSessions(
+                        hosted,
+                        metadata::image,
+                        time,
+                        time,
+                        100,
+                        new Random(1),
+                        bug -> {
+                            throw new AssertionError(bug);
+                        });
+        ReplicaIdentity follower = new ReplicaIdentity(3, 30);
+        List<ReplicaFetched> opened = new ArrayList<>();
+        sessions.fetch(
+                new ReplicaFetchCommand(
+                        follower, ReplicaFetchCommand.NO_SESSION, 0, 0, 1, List.of()),
+                opened::add);
+        // The follower already knows the next leader epoch, and has records that this log lacks.
+        var diverging =
+                new ReplicaFetchPartition(new TopicIdPartition(ORDERS_ID, 0), 1, 5, 0, 0, 1);
+        List<Boolean> largeTopicWasLed = new ArrayList<>();
+        sessions.fetch(
+                new ReplicaFetchCommand(
+                        follower, opened.getFirst().sessionId(), 1, 500, 1, List.of(diverging)),
+                _ -> largeTopicWasLed.add(hosted(LAST).leadsNow()));
+        assertThat(largeTopicWasLed).isEmpty();
+
+        submit(new MetadataCommand.FenceBroker(2, 20));
+        act();
+
+        assertThat(largeTopicWasLed).containsExactly(false);
     }
 
     @Test
