@@ -23,6 +23,7 @@ import java.util.random.RandomGenerator;
  * earlier record may become visible after the high watermark of an exact replica.
  */
 final class MistakenDeletions {
+    private static final long CLEANUP_MS = 1000;
     private static final String OTHER_NAME = "rescued";
 
     private final Cluster cluster;
@@ -139,10 +140,12 @@ final class MistakenDeletions {
                                 .formatted(records.batch(next), end));
             }
         }
+        // A broker removes an unused kept log once it has applied its own return to the ISR.
         for (SimulatedBroker each : cluster.machines().all()) {
-            if (each.disk().count(KeptState.FILE) > 0) {
-                throw new Violation("broker " + each.id() + " still has a kept log");
-            }
+            cluster.until(
+                    "broker " + each.id() + " has no kept log",
+                    CLEANUP_MS,
+                    () -> each.disk().count(KeptState.FILE) == 0);
         }
     }
 }
