@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -48,8 +49,19 @@ final class LogWriter implements PartitionWriter {
                         .onHighWatermark(
                                 load.epoch(),
                                 offset ->
-                                        listener.onHighWatermarkUpdated(
-                                                partition, load.log().highWatermark(offset))));
+                                        report(
+                                                listener,
+                                                partition,
+                                                load.log().highWatermark(offset))));
+    }
+
+    /** Runs on a thread of the log, such as the flusher, where an exception stops the broker. */
+    private static void report(Listener listener, TopicPartition partition, long highWatermark) {
+        try {
+            listener.onHighWatermarkUpdated(partition, highWatermark);
+        } catch (NotCoordinatorException stopping) {
+            // Kafka closes its event queue before it removes its listeners.
+        }
     }
 
     @Override

@@ -40,6 +40,11 @@ final class MemoryStateLog implements CoordinatorLog {
         }
     }
 
+    /** The present listeners, to which a test can report after they were removed. */
+    synchronized Set<LongConsumer> listeners() {
+        return Set.copyOf(listeners);
+    }
+
     synchronized void deleteBefore(long offset) {
         start = Math.max(start, offset);
     }

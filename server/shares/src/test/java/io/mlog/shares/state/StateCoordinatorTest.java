@@ -1,6 +1,7 @@
 package io.mlog.shares.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.LogLines;
@@ -95,6 +96,21 @@ class StateCoordinatorTest implements StateLogs {
 
         Await.eventually("all threads have ended", () -> threads.activeCount() == 0);
         assertThat(broker.usedBytes()).isZero();
+    }
+
+    @Test
+    void aHighWatermarkThatArrivesDuringTheStopIsIgnored() throws Exception {
+        start();
+        write(KEY, 2, 4, 6).join();
+        var listeners = log.listeners();
+
+        coordinator.close();
+        executor.submit(() -> {}).get();
+
+        assertThat(listeners)
+                .singleElement()
+                .satisfies(listener ->
+                        assertThatNoException().isThrownBy(() -> listener.accept(log.endOffset())));
     }
 
     @Test
