@@ -38,6 +38,9 @@ final class RunningTier {
     private static final long LEAST_TICK_MS = 20;
     private static final long MOST_TICK_MS = 1000;
 
+    /** Covers the duration of another cluster's check, if checks are very frequent. */
+    private static final long LEAST_NOTICE_MS = 3000;
+
     final TieringContext context;
     final StoreGuard guard;
     final RemoteObjects objects;
@@ -80,11 +83,7 @@ final class RunningTier {
                                 context.clock(),
                                 context.random(),
                                 context.cipher()));
-        // A cluster must notice its clone well before the clone may delete anything.
-        long checkMs = Math.min(settings.uploadMs(), settings.deleteDelayMs() / 4);
-        this.checks =
-                new StoreChecks(
-                        guard, threads.timer(), Math.min(checkMs, TierPolicy.STATE_UPLOAD_MS));
+        this.checks = new StoreChecks(guard, threads.timer(), checkPeriodMs());
         // The copies use only the memory that readers leave.
         this.copies = new IndexCopies(() -> heapBytes.getAsLong() - indexBytes());
         this.objects =
@@ -149,6 +148,18 @@ final class RunningTier {
                         settings.deleteDelayMs());
     }
 
+    /** A cluster must notice its clone well before the clone may delete anything. */
+    private long checkPeriodMs() {
+        long periodMs = Math.min(settings.uploadMs(), settings.deleteDelayMs() / 4);
+        return Math.min(periodMs, TierPolicy.STATE_UPLOAD_MS);
+    }
+
+    /** The time in which another running copy of this cluster reacts to a change in the store. */
+    private long noticeMs() {
+        return Math.max(
+                checkPeriodMs() * 5 / 4, Math.min(LEAST_NOTICE_MS, settings.deleteDelayMs() / 4));
+    }
+
     private long indexBytes() {
         return index.heapBytes();
     }
@@ -201,7 +212,7 @@ final class RunningTier {
                     if (discards.isDue(pointers.image(), timer.nowMs()) && leadsTheCluster()) {
                         checks.ifConfirmed(() -> {
                             backUp();
-                            collector.eraseDiscarded();
+                            collector.eraseDiscarded(noticeMs());
                         });
                     }
                 });

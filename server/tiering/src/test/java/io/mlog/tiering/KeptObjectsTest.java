@@ -75,6 +75,26 @@ class KeptObjectsTest {
     }
 
     @Test
+    void theOriginalHasTimeToStopADiscardOnItsClone() throws IOException {
+        upload(3);
+        collect();
+        List<String> before = keys(Keys.directory("cluster", new TopicIdPartition(TOPIC, 0)));
+        delete();
+        log.apply(new ChangeKept(new KeptStep.Discard(List.of(TOPIC))));
+
+        // The original checks the store once in this time, and then objects.
+        log.pass(UPLOAD_MS * 6 / 5);
+        log.directory.put(
+                "cluster/identity/%016x.contested".formatted(log.image().remote().identity().id()),
+                ObjectStore.Content.of(ByteBuffer.allocate(1)));
+        collect();
+
+        assertThat(keys(Keys.directory("cluster", new TopicIdPartition(TOPIC, 0))))
+                .isNotEmpty()
+                .isEqualTo(before);
+    }
+
+    @Test
     void aDiscardIsNotConfirmedUntilTheStoreWorks() throws IOException {
         upload(1);
         delete();
@@ -369,7 +389,7 @@ class KeptObjectsTest {
     /** Lets far less time pass than the collector's delay. */
     private void discard(TopicId id) {
         log.apply(new ChangeKept(new KeptStep.Discard(List.of(id))));
-        log.pass(DELETE_DELAY_MS / 5);
+        log.pass(DELETE_DELAY_MS * 2 / 5);
     }
 
     private void collect() {

@@ -71,6 +71,7 @@ public final class Collector {
     private final MetadataLog log;
     private final Executor workers;
     private final BackupAges ages;
+    private final BackupAges agesForDiscards;
     private final long delayMs;
     private final AtomicBoolean busy = new AtomicBoolean();
     private final LongAdder deleted = new LongAdder();
@@ -126,6 +127,7 @@ public final class Collector {
         this.log = log;
         this.workers = workers;
         this.ages = new BackupAges(clock, monotonicMs);
+        this.agesForDiscards = new BackupAges(clock, monotonicMs);
         this.delayMs = delayMs;
         this.inherited = new InheritedObjects(objects, this::delete);
         this.claimants = new Claimants(objects);
@@ -157,12 +159,17 @@ public final class Collector {
                         });
     }
 
-    /** Deletes the objects of discarded topics in the background, unless that is in progress. */
-    public void eraseDiscarded() {
+    /**
+     * Deletes the objects of discarded topics in the background, unless that is in progress.
+     *
+     * @param noticeMs how long a discard must have been in the store. This cluster may be a clone,
+     *     and the original needs that time to stop it.
+     */
+    public void eraseDiscarded(long noticeMs) {
         if (erasing.compareAndSet(false, true)) {
             workers.execute(() -> {
                 try {
-                    attempt(this::erase);
+                    attempt(() -> erase(noticeMs));
                 } finally {
                     erasing.set(false);
                 }
@@ -170,15 +177,17 @@ public final class Collector {
         }
     }
 
-    private void erase() throws IOException {
+    private void erase(long noticeMs) throws IOException {
         List<Backup> backups = Backup.list(objects.store(), objects.cluster());
-        if (backups.isEmpty() || log.image().remote().isRestoring() || lostUploads.mayExist()) {
+        int noticed = agesForDiscards.lastOlderThan(noticeMs, backups);
+        if (noticed < 0 || log.image().remote().isRestoring() || lostUploads.mayExist()) {
             return;
         }
         if (backups.getLast().index() > log.appliedIndex()) {
             throw wentBack("the backup " + backups.getLast().key());
         }
-        new Discards(objects, log, claimants, inherited, this::sweep).erase(backups.getLast());
+        new Discards(objects, log, claimants, inherited, this::sweep)
+                .erase(backups.get(noticed), backups.getLast());
     }
 
     /** Brings {@link #claims} up to date in the background, and deletes nothing. */

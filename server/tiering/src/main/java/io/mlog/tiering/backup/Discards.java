@@ -55,13 +55,16 @@ final class Discards {
         this.sweeps = sweeps;
     }
 
-    /** Deletes the objects of the discards that both {@code newest} and the metadata have. */
-    void erase(Backup newest) throws IOException {
+    /** Deletes the objects of the discards that both backups and the metadata have. */
+    void erase(Backup earlier, Backup newest) throws IOException {
         ObjectStore store = objects.store();
         MetadataImage saved = newest.read(store);
         MetadataImage now = log.image();
         List<TopicId> ids = new ArrayList<>(StoredTopics.awaitingErasure(saved));
         ids.retainAll(StoredTopics.awaitingErasure(now));
+        if (!ids.isEmpty() && !earlier.equals(newest)) {
+            ids.retainAll(StoredTopics.awaitingErasure(earlier.read(store)));
+        }
         if (ids.isEmpty()) {
             return;
         }

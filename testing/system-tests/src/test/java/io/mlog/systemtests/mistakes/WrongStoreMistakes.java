@@ -163,7 +163,9 @@ abstract class WrongStoreMistakes {
             original.pause();
             Folders.copy(original.dataDir(), copy);
             original.resume();
-            try (TestBroker clone = on(store, TestBroker.in(copy));
+            try (TestBroker clone =
+                            on(store, TestBroker.in(copy))
+                                    .flag("--remote-delete-delay-ms", "60000");
                     Admin admin = KafkaClients.admin(clone.address())) {
                 clone.start();
                 admin.deleteTopics(List.of(ORDERS.topic())).all().get();
