@@ -36,6 +36,8 @@ abstract class WrongStoreMistakes {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final String ADOPT = "mlog remote adopt";
 
+    private static final int DELETE_DELAY_MS = 5000;
+
     /** Fills two segments. */
     private static final int RECORDS = 300;
 
@@ -163,9 +165,7 @@ abstract class WrongStoreMistakes {
             original.pause();
             Folders.copy(original.dataDir(), copy);
             original.resume();
-            try (TestBroker clone =
-                            on(store, TestBroker.in(copy))
-                                    .flag("--remote-delete-delay-ms", "60000");
+            try (TestBroker clone = on(store, TestBroker.in(copy), 60_000);
                     Admin admin = KafkaClients.admin(clone.address())) {
                 clone.start();
                 admin.deleteTopics(List.of(ORDERS.topic())).all().get();
@@ -197,12 +197,22 @@ abstract class WrongStoreMistakes {
     }
 
     private static TestBroker on(Path store, TestBroker broker) throws IOException {
-        return prompt(broker).flag("--remote-store", "file://" + Files.createDirectories(store));
+        return on(store, broker, DELETE_DELAY_MS);
+    }
+
+    private static TestBroker on(Path store, TestBroker broker, int deleteDelayMs)
+            throws IOException {
+        return prompt(broker, deleteDelayMs)
+                .flag("--remote-store", "file://" + Files.createDirectories(store));
     }
 
     private static TestBroker prompt(TestBroker broker) {
+        return prompt(broker, DELETE_DELAY_MS);
+    }
+
+    private static TestBroker prompt(TestBroker broker, int deleteDelayMs) {
         return broker.flag("--remote-upload-ms", "300")
-                .flag("--remote-delete-delay-ms", "5000")
+                .flag("--remote-delete-delay-ms", Integer.toString(deleteDelayMs))
                 .flag("--retention-check-interval-ms", "100");
     }
 
