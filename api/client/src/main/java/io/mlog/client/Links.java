@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.protocol.AcceptMissingOffsets;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.DeleteLink;
@@ -26,9 +27,23 @@ public final class Links {
     private static final long POLL_INTERVAL_NANOS = 100_000_000;
 
     private final ClusterCaller caller;
+    private final boolean acceptsMissingOffsets;
 
     Links(ClusterCaller caller) {
+        this(caller, false);
+    }
+
+    private Links(ClusterCaller caller, boolean acceptsMissingOffsets) {
         this.caller = caller;
+        this.acceptsMissingOffsets = acceptsMissingOffsets;
+    }
+
+    /**
+     * Returns the same links, whose cutovers continue although the offsets of some groups are
+     * hidden or not copied yet. Such groups can skip records, or read them again.
+     */
+    public Links acceptingMissingOffsets() {
+        return new Links(caller, true);
     }
 
     /** Creates a link unless the request is a dry run, and returns the migration report. */
@@ -94,7 +109,7 @@ public final class Links {
      * Returns what a cutover, failover or rollback would do. The topics are regular expressions.
      */
     public SwitchLink.Response planSwitch(SwitchLink.Request request) {
-        return call(request.with(SwitchLink.Action.PLAN, request.topics()));
+        return send(request.with(SwitchLink.Action.PLAN, request.topics()));
     }
 
     /**
@@ -118,7 +133,7 @@ public final class Links {
                                             + ", but must be START or ABORT");
                 };
         for (SwitchLink.Request next = request; ; ) {
-            SwitchLink.Response response = call(next);
+            SwitchLink.Response response = send(next);
             progress.accept(response);
             if (response.phase() == SwitchLink.Phase.IDLE) {
                 next = request;
@@ -129,6 +144,22 @@ public final class Links {
                 return response;
             }
         }
+    }
+
+    private SwitchLink.Response send(SwitchLink.Request request) {
+        boolean plans = request.action() == SwitchLink.Action.PLAN;
+        if (acceptsMissingOffsets
+                && request.kind() == SwitchLink.Kind.CUTOVER
+                && (plans || request.action() == SwitchLink.Action.START)) {
+            return call(new AcceptMissingOffsets.Request(
+                            request.name(),
+                            request.topics(),
+                            request.noFence(),
+                            request.timeoutMs(),
+                            plans))
+                    .cutover();
+        }
+        return call(request);
     }
 
     /** Removes the fences that the cutover to another cluster has set in this cluster. */

@@ -106,6 +106,8 @@ public enum FindingCause {
     LINK_TOPIC_NOT_COPIED,
     LINK_STOPPED,
     LINK_SYNC_FAILED,
+    LINK_OFFSETS_SKIPPED,
+    LINK_FENCE_REMOVED,
 
     // Balancer
     BALANCE_PLAN,

@@ -16,6 +16,7 @@ import java.io.IOException;
 public sealed interface RpcRequest<R extends RpcResponse> extends Message
         permits AbortInPartition.Request,
                 AbortTransaction.Request,
+                AcceptMissingOffsets.Request,
                 AdoptStore.Request,
                 VerifyLink.Request,
                 AlterAcls.Request,

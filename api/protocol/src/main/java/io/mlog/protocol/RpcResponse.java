@@ -34,6 +34,7 @@ public sealed interface RpcResponse extends Message
                 BackUpCluster.Response,
                 DescribeBackup.Response,
                 SwitchLink.Response,
+                AcceptMissingOffsets.Response,
                 FenceTopics.Response,
                 UnfenceTopics.Response,
                 ReverseLink.Response,

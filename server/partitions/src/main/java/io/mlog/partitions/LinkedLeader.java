@@ -78,6 +78,17 @@ final class LinkedLeader {
         return true;
     }
 
+    /** See {@link LinkedLog#abortOpenTransactions}. */
+    boolean copyAbortMarkers(LinkPosition expected) {
+        return copy(
+                expected,
+                abortMarkers(openTransactions(), Math.max(0, expected.lastEpoch())).flip());
+    }
+
+    List<SavedProducer> openTransactions() {
+        return replica.producers().inTransaction(Integer.MAX_VALUE);
+    }
+
     /** See {@link LinkedLog#sourceStartsAt}. */
     boolean sourceStartsAt(LinkPosition expected, long offset) {
         boolean current = copies(expected);
@@ -126,12 +137,12 @@ final class LinkedLeader {
         // The end is -1 once retention has removed all copied batches.
         long copiedEnd = log.endOffsetOfEpoch(firstEpoch - 1).offset();
         List<SavedProducer> open =
-                replica.producers().inTransaction(Integer.MAX_VALUE).stream()
+                openTransactions().stream()
                         .filter(each -> each.transaction().orElseThrow().firstOffset() < copiedEnd)
                         .toList();
         try {
             if (!open.isEmpty()) {
-                append(abortMarkers(open).flip());
+                append(abortMarkers(open, leader.leaderEpoch()).flip());
             }
         } catch (MlogException failure) {
             retry(failure, () -> abortCopiedTransactions(firstEpoch));
@@ -167,8 +178,8 @@ final class LinkedLeader {
     }
 
     private ByteBuffer closingBatches() {
-        List<SavedProducer> open = replica.producers().inTransaction(Integer.MAX_VALUE);
-        ByteBuffer batches = abortMarkers(open);
+        List<SavedProducer> open = openTransactions();
+        ByteBuffer batches = abortMarkers(open, leader.leaderEpoch());
         int at = batches.position();
         long offset = log.logEndOffset() + open.size();
         GapBatch.put(batches, at, offset, (int) RemoteLog.GAP_OFFSETS, leader.leaderEpoch());
@@ -176,7 +187,7 @@ final class LinkedLeader {
     }
 
     /** The buffer's position is after the markers, where a gap batch has room. */
-    private ByteBuffer abortMarkers(List<SavedProducer> open) {
+    private ByteBuffer abortMarkers(List<SavedProducer> open, int leaderEpoch) {
         ByteBuffer batches =
                 ByteBuffer.allocate(open.size() * MarkerBatch.MAX_BYTES + BatchHeader.SIZE);
         long offset = log.logEndOffset();
@@ -188,7 +199,7 @@ final class LinkedLeader {
                                     false,
                                     Math.max(0, producer.coordinatorEpoch()))
                             .encode(replica.nowMs());
-            BatchHeader.assign(marker, marker.position(), offset++, leader.leaderEpoch());
+            BatchHeader.assign(marker, marker.position(), offset++, leaderEpoch);
             batches.put(marker);
         }
         return batches;

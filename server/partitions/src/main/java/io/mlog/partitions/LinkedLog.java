@@ -79,6 +79,16 @@ public final class LinkedLog {
         return append(expected, gaps);
     }
 
+    /** The number of open transactions; 0 unless this broker leads. */
+    public int openTransactions() {
+        return asLeader(leader -> leader.openTransactions().size()).orElse(0);
+    }
+
+    /** As {@link #append}, with an abort marker for each open transaction, in the last epoch. */
+    public boolean abortOpenTransactions(LinkPosition expected) {
+        return asLeader(leader -> leader.copyAbortMarkers(expected)).orElse(false);
+    }
+
     /**
      * Deletes the records below the source's log start offset, including those that are appended
      * later. Call it before the appends, so that consumers never see such records.

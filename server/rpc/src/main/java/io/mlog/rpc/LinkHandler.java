@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.protocol.AcceptMissingOffsets;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.DeleteLink;
@@ -43,6 +44,15 @@ record LinkHandler(Services services, LinkService links) {
         requests.on(DescribeLinks.Request.class, this::read);
         requests.on(DescribeLinkedPartitions.Request.class, this::onThisBroker);
         requests.on(SwitchLink.Request.class, this::move);
+        requests.on(
+                AcceptMissingOffsets.Request.class,
+                (request, call) ->
+                        change(
+                                request,
+                                call,
+                                request.dryRun(),
+                                "start cutover with missing offsets",
+                                request.name()));
         requests.on(
                 FenceTopics.Request.class,
                 (request, call) ->

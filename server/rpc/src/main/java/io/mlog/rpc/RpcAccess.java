@@ -20,6 +20,7 @@ import io.mlog.protocol.AbortInPartition;
 import io.mlog.protocol.AbortTransaction;
 import io.mlog.protocol.AcceptCorruption;
 import io.mlog.protocol.AcceptLoss;
+import io.mlog.protocol.AcceptMissingOffsets;
 import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
@@ -277,6 +278,7 @@ final class RpcAccess {
                     CancelLeave.Request _,
                     BackUpCluster.Request _,
                     SwitchLink.Request _,
+                    AcceptMissingOffsets.Request _,
                     FenceTopics.Request _,
                     UnfenceTopics.Request _,
                     ReverseLink.Request _,

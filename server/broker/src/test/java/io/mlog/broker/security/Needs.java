@@ -213,7 +213,7 @@ final class Needs {
                             "AdoptStore VerifyLink AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReportSlowDisk ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("AlterLink CreateLink DeleteLink RecopyLink", "ALTER CLUSTER"),
-                    row("SwitchLink", "ALTER CLUSTER"),
+                    row("SwitchLink AcceptMissingOffsets", "ALTER CLUSTER"),
                     row("AcceptCorruption ScrubReplicas", "ALTER CLUSTER"),
                     row(
                             "ReadReplica SurveyKeptFiles ReadKeptFiles ChangeKeptFiles",

@@ -21,6 +21,12 @@ import java.util.regex.Pattern;
  * @param own the names that the topic sets itself
  */
 public record SourceConfigs(Map<String, String> effective, Set<String> own) {
+    /**
+     * The {@code max.message.bytes} of a fence, which is the size of a transaction marker. Below
+     * it, open transactions hang until Kafka restarts.
+     */
+    public static final int FENCE_BYTES = 78;
+
     private static final Pattern LOCAL =
             Pattern.compile(
                     "min\\.insync\\.replicas|unclean\\..*|.*\\.throttled\\.replicas|remote\\..*|local\\..*|deletion\\.protection");
@@ -69,7 +75,7 @@ public record SourceConfigs(Map<String, String> effective, Set<String> own) {
 
     /** The fence is recognized by its value, because a cutover to any cluster may have set it. */
     public boolean isFenced() {
-        return "78".equals(effective.get(TopicConfigs.MAX_MESSAGE_BYTES));
+        return Integer.toString(FENCE_BYTES).equals(effective.get(TopicConfigs.MAX_MESSAGE_BYTES));
     }
 
     /** Whether the source reports a config that only mlog has. */

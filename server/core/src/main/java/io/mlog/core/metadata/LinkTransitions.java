@@ -10,6 +10,7 @@ import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.LinkedTopicChanged;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 
 /** Decides one step of a topic's cutover, failover, rollback or recopy; see {@link LinkState}. */
 final class LinkTransitions {
+    private final MetadataImage image;
     private final TopicImage topic;
     private final LinkedTopic linked;
     private final Optional<String> fencedBy;
@@ -37,6 +39,7 @@ final class LinkTransitions {
 
     LinkTransitions(MetadataImage image, TopicId id) {
         TopicImage found = LinkedTopicDecider.existing(image, id);
+        this.image = image;
         topic = found;
         linked =
                 image.links()
@@ -69,9 +72,13 @@ final class LinkTransitions {
         LinkState state = linked.state();
         return switch (step) {
             case LinkStep.Recopy recopy -> recopy(recopy);
-            case LinkStep.RecordFence record ->
-                    linked.withSourceFence(
-                            Optional.of(linked.sourceFence().orElse(record.fence())));
+            case LinkStep.RecordFence record -> {
+                if (record.fence().method() == LinkedTopic.FenceMethod.ACL_AND_SIZE) {
+                    LevelDecider.require(image, MetadataLevel.DOUBLE_FENCES);
+                }
+                yield linked.withSourceFence(
+                        Optional.of(linked.sourceFence().orElse(record.fence())));
+            }
             case LinkStep.ClearFence _ -> linked.withSourceFence(Optional.empty());
             case LinkStep.CutOver cutOver ->
                     state == PROMOTED && !linked.failedOver() ? linked : cutOver(cutOver);

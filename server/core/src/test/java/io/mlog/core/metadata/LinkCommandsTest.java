@@ -210,6 +210,18 @@ class LinkCommandsTest {
         assertThat(rejected(new LinkStep.CutOver(ORDERS, ENDS, true))).contains("was lifted");
     }
 
+    @Test
+    void bothFencesAreRecordedOnlyFromTheirMetadataVersion() {
+        Fence both = new Fence(LinkedTopic.FenceMethod.ACL_AND_SIZE, Optional.of("5000"));
+        done(new LinkStep.RecordFence(ORDERS, both));
+        assertThat(linked().sourceFence()).contains(both);
+
+        cluster = Commands.clusterOf(3, MetadataLevel.DOUBLE_FENCES - 1);
+        done(new LinkStep.Create(OLD), ADD);
+        assertThat(rejected(new LinkStep.RecordFence(ORDERS, both)))
+                .contains("metadata version 12");
+    }
+
     @ParameterizedTest
     @CsvSource({"fence, cutover", "failover, failover", "cutover rollback, rollback"})
     void nothingIsDeletedDuringAnUnfinishedOperation(String history, String command) {

@@ -16,6 +16,7 @@ import io.mlog.records.Room;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.record.internal.LegacyRecord;
 import org.apache.kafka.common.record.internal.Records;
 
@@ -28,13 +29,19 @@ final class BatchCopy {
     private final FetchCursor cursor;
     private final LinkedLog log;
     private final IntFunction<OffsetAndEpoch> epochEnds;
+    private final LongPredicate readersArePast;
     private final TopicSettings settings;
     private final boolean mayMissTombstones;
     private boolean current = true;
     private boolean started;
 
-    BatchCopy(FetchCursor cursor, long lagMs, IntFunction<OffsetAndEpoch> epochEnds) {
+    BatchCopy(
+            FetchCursor cursor,
+            long lagMs,
+            IntFunction<OffsetAndEpoch> epochEnds,
+            LongPredicate readersArePast) {
         this.cursor = cursor;
+        this.readersArePast = readersArePast;
         this.log = cursor.partition().local().linked();
         this.epochEnds = epochEnds;
         this.settings = cursor.partition().local().settings().topic();
@@ -63,7 +70,7 @@ final class BatchCopy {
     /** Covers the offsets up to the source's end, at which the source has no records. */
     void skipToEnd() throws CopyStopped {
         followStart(cursor.sourceEnd());
-        if (logEnd() < cursor.sourceEnd()) {
+        if (current && logEnd() < cursor.sourceEnd()) {
             fillHole(new OffsetAndEpoch(cursor.sourceEnd(), cursor.sourceEpoch()));
         }
     }
@@ -72,6 +79,9 @@ final class BatchCopy {
         int at = records.position();
         long base = BatchHeader.baseOffset(records, at);
         followStart(base);
+        if (!current) {
+            return;
+        }
         switch (CopyRules.place(
                 logEnd(), base, BatchHeader.lastOffset(records, at), GapBatch.is(records, at))) {
             case ALREADY_COPIED -> records.position(at + BatchHeader.sizeBytes(records, at));
@@ -89,15 +99,40 @@ final class BatchCopy {
         }
         started = true;
         long start = cursor.sourceStart();
-        if (CopyRules.isOvertaken(logEnd(), start, firstOffset)) {
+        long from = logEnd();
+        long to = Math.min(start, firstOffset);
+        boolean overtaken = CopyRules.isOvertaken(from, start, firstOffset);
+        int open = overtaken ? log.openTransactions() : 0;
+        if (overtaken && (open > to - from || !readersArePast.test(start))) {
             throw new CopyStopped(
                     StopCause.OVERTAKEN,
-                    logEnd(),
+                    from,
                     "the source deleted offsets %d to %d of %s before they were copied"
-                            .formatted(logEnd(), start - 1, cursor.name()));
+                            .formatted(from, start - 1, cursor.name()));
         }
         if (start > cursor.position().logStartOffset()) {
             current = log.sourceStartsAt(cursor.position(), start);
+        }
+        if (overtaken && current) {
+            skip(to, open);
+            if (current) {
+                cursor.partition().skipped(from, to);
+            }
+        }
+    }
+
+    /**
+     * The deleted offsets may have had the markers of the open transactions, so the last ones get
+     * abort markers. No consumer sees them. A transaction that continues begins again after them.
+     */
+    private void skip(long to, int openTransactions) {
+        long gapEnd = to - openTransactions;
+        if (gapEnd > logEnd()) {
+            int epoch = Math.max(0, cursor.position().lastEpoch());
+            advance(log.appendGap(cursor.position(), gapEnd, epoch), gapEnd, BatchHeader.SIZE);
+        }
+        if (current && openTransactions > 0) {
+            advance(log.abortOpenTransactions(cursor.position()), to, BatchHeader.SIZE);
         }
     }
 

@@ -2,28 +2,39 @@ package io.mlog.links.copy;
 
 import io.mlog.core.links.LagClock;
 import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinkedTopic.StopCause;
 import io.mlog.core.metadata.image.LinksImage;
+import io.mlog.model.Plural;
 import io.mlog.partitions.LinkPosition;
 import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.segment.FoundBatch;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A linked partition that this broker leads, with the measurements of its copy. They outlast a
  * change of the source's leader, and a failover. Guarded by its monitor.
  */
 final class CopiedPartition {
+    private static final Logger LOG = LoggerFactory.getLogger(CopiedPartition.class);
     private static final long RATE_WINDOW_MS = 5_000;
     private static final long MIN_RATE_WINDOW_MS = 1_000;
 
     /** A shorter failure is usually an election or a restart. */
     private static final long LASTING_MS = 10_000;
+
+    /** As long as a request to the source can take. */
+    private static final long STALLED_MS = 30_000;
+
+    private static final long SKIP_REPORTED_MS = TimeUnit.DAYS.toMillis(1);
 
     private record Sample(long atMs, long bytes, long lag) {}
 
@@ -39,6 +50,9 @@ final class CopiedPartition {
     private @Nullable Sample newer;
     private @Nullable String error;
     private long failingSinceMs;
+    private long progressAtMs;
+    private @Nullable String skipped;
+    private long skippedAtMs;
 
     CopiedPartition(Partition local, long nowMs) {
         this.local = local;
@@ -114,6 +128,9 @@ final class CopiedPartition {
 
     /** {@code copiedEnd} is not below the source's log start offset. */
     synchronized void sawSourceEnd(long end, long copiedEnd, long nowMs) {
+        if (lag == 0 || sourceEnd - lag != copiedEnd) {
+            progressAtMs = nowMs;
+        }
         sourceEnd = end;
         seenAtMs = nowMs;
         lag = Math.max(0, end - copiedEnd);
@@ -129,14 +146,42 @@ final class CopiedPartition {
         error = reason;
     }
 
-    synchronized void clearError() {
+    /** The partition is not to be copied now. */
+    synchronized void rest(long nowMs) {
         error = null;
+        progressAtMs = nowMs;
+    }
+
+    /** The copy has continued after offsets that the source had deleted. */
+    synchronized void skipped(long from, long to) {
+        skipped =
+                "skipped offsets %d to %d of %s, which the source had deleted before they were copied. Every group had read them"
+                        .formatted(from, to - 1, local.name());
+        skippedAtMs = seenAtMs;
+        LOG.warn("a link has {}", skipped);
+    }
+
+    synchronized Optional<String> recentSkip(long nowMs) {
+        return Optional.ofNullable(skipped).filter(_ -> nowMs - skippedAtMs < SKIP_REPORTED_MS);
     }
 
     synchronized Optional<String> lastingError(LinksImage links, long nowMs) {
         return isWanted(links)
-                ? Optional.ofNullable(error).filter(_ -> nowMs - failingSinceMs >= LASTING_MS)
+                ? Optional.ofNullable(error)
+                        .filter(_ -> nowMs - failingSinceMs >= LASTING_MS)
+                        .or(() -> stall(links, nowMs))
                 : local.linked().truncationProblem();
+    }
+
+    /** Covers the causes that no request reports. A bandwidth limit explains any wait. */
+    private Optional<String> stall(LinksImage links, long nowMs) {
+        return links.topic(local.topicId())
+                .filter(topic -> links.existing(topic.link()).bytesPerSecond() == Link.UNLIMITED)
+                .filter(_ -> lag > 0 && nowMs - progressAtMs >= STALLED_MS)
+                .map(_ ->
+                        "the lag is %s, but nothing was copied for %d s: check the source's quotas and remote store, and the replicas in this cluster"
+                                .formatted(
+                                        Plural.of(lag, "offset"), (nowMs - progressAtMs) / 1000));
     }
 
     synchronized long lagMs(long nowMs) {
@@ -167,6 +212,8 @@ final class CopiedPartition {
                 Math.round((from.lag - lag) / seconds),
                 position.promotionOffset(),
                 position.copiedEndOffset(),
-                wanted ? Optional.ofNullable(error) : local.linked().truncationProblem());
+                wanted
+                        ? Optional.ofNullable(error).or(() -> stall(links, nowMs))
+                        : local.linked().truncationProblem());
     }
 }

@@ -99,6 +99,26 @@ final class CopyReport {
                         Collections.min(errors)));
     }
 
+    static void reportSkips(LinkCopy copy, FindingReport report) {
+        Map<String, List<String>> byTopic = new TreeMap<>();
+        for (CopiedPartition partition : copy.partitions()) {
+            TopicPartition name = partition.local().name();
+            partition
+                    .recentSkip(copy.nowMs())
+                    .filter(_ -> report.covers(name))
+                    .ifPresent(skip ->
+                            byTopic.computeIfAbsent(name.topic(), _ -> new ArrayList<>())
+                                    .add(skip));
+        }
+        byTopic.forEach((topic, skips) ->
+                report.topic(
+                        FindingReport.Level.ADVICE,
+                        FindingCause.LINK_OFFSETS_SKIPPED,
+                        topic,
+                        skips.size(),
+                        "link %s has %s".formatted(copy.name(), Collections.min(skips))));
+    }
+
     static void reportPauses(LinksImage links, FindingReport report) {
         List<String> sentences =
                 links.all().stream()

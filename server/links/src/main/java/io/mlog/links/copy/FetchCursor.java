@@ -7,6 +7,7 @@ import io.mlog.services.Retry;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one connection knows about a partition during one leadership of the source. The partition is
@@ -15,6 +16,11 @@ import org.apache.kafka.common.requests.FetchRequest;
  */
 final class FetchCursor {
     private static final Retry RETRY = new Retry(100, 2_000);
+
+    private static final int FIRST_ALONE_BYTES = 1 << 20;
+    private static final int MIN_ALONE_BYTES = 16 << 10;
+    private static final int SERVED_PER_GROWTH = 16;
+    private static final long TAIL_RETRY_MS = 300_000;
 
     private final CopiedPartition partition;
     private final TopicPartition name;
@@ -31,6 +37,13 @@ final class FetchCursor {
     private long windowOffset;
 
     private long windowBytes;
+
+    /** The size of this partition's own fetches; 0 while it is fetched with the others. */
+    private int aloneBytes;
+
+    private int servedAlone;
+    private @Nullable EmptyTail tail;
+    private long nextTailMs = Long.MIN_VALUE;
 
     FetchCursor(CopiedPartition partition, int sourceEpoch, LinkPosition position) {
         this.partition = partition;
@@ -92,6 +105,55 @@ final class FetchCursor {
         return windowBytes >= maxWindowBytes;
     }
 
+    /**
+     * The source has returned nothing although it has records, as Kafka does if its remote store
+     * cannot deliver the requested size in time. The partition now gets smaller fetches of its own.
+     *
+     * @return false if the fetch was already the smallest
+     */
+    boolean shrinkFetches() {
+        int before = aloneBytes;
+        aloneBytes = before == 0 ? FIRST_ALONE_BYTES : Math.max(MIN_ALONE_BYTES, before / 2);
+        servedAlone = 0;
+        return aloneBytes != before;
+    }
+
+    /** After a fetch of its own. The partition joins the others when it needs no limit any more. */
+    void growFetches(int maxBytes) {
+        if (++servedAlone % SERVED_PER_GROWTH == 0) {
+            aloneBytes *= 2;
+        }
+        if (aloneBytes > maxBytes || !isBehind()) {
+            aloneBytes = 0;
+        }
+    }
+
+    /** Begins to examine the end of a compacted log, unless that was tried recently. */
+    boolean beginTail(long nowMs) {
+        if (nowMs < nextTailMs || !partition.local().settings().topic().compact()) {
+            return false;
+        }
+        nextTailMs = nowMs + TAIL_RETRY_MS;
+        tail = new EmptyTail(this);
+        return true;
+    }
+
+    @Nullable EmptyTail tail() {
+        return tail;
+    }
+
+    void endTail() {
+        tail = null;
+    }
+
+    int aloneBytes() {
+        return aloneBytes;
+    }
+
+    boolean isBehind() {
+        return fetchOffset() < sourceEnd;
+    }
+
     void succeeded() {
         failures = 0;
     }
@@ -99,6 +161,7 @@ final class FetchCursor {
     void failed(String reason, long nowMs) {
         partition.failed(reason, nowMs);
         compared = false;
+        tail = null;
         retryAtMs = nowMs + RETRY.delayMs(++failures);
     }
 

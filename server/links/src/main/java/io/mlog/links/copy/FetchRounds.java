@@ -90,6 +90,15 @@ final class FetchRounds {
         compare(ready.stream().filter(cursor -> !cursor.isCompared()).toList());
         ready.removeIf(cursor -> !cursor.isCompared());
         endStep();
+        List<FetchCursor> slow = ready.stream().filter(each -> each.aloneBytes() > 0).toList();
+        ready.removeIf(cursor -> cursor.aloneBytes() > 0);
+        if (!slow.isEmpty()) {
+            fetchAlone(slow.getFirst());
+            if (!ready.isEmpty()) {
+                fetch(ready, SHORT_WAIT_MS);
+            }
+            return 0;
+        }
         if (ready.isEmpty()) {
             return throttledMs > 0 ? Math.min(throttledMs, waitMs) : waitMs / 2;
         }
@@ -115,7 +124,7 @@ final class FetchRounds {
     private static boolean mayCopy(FetchCursor cursor, LinksImage links, long nowMs) {
         LinkPosition position = cursor.position();
         if (!position.copying() || !cursor.partition().isWanted(links)) {
-            cursor.partition().clearError();
+            cursor.partition().rest(nowMs);
         } else if (!position.enoughReplicas()) {
             cursor.partition()
                     .failed(
@@ -203,37 +212,64 @@ final class FetchRounds {
             endStep();
             return false;
         }
-        List<FetchCursor> unserved = append(ready, fetched.get(), sentAtMs, false);
+        List<FetchCursor> unserved = append(ready, fetched.get(), sentAtMs);
         if (fetched.get().bytes() <= maxBytes / 2) {
-            unserved.stream().filter(this::mayEndInHole).forEach(this::fetchAlone);
+            unserved.forEach(FetchCursor::shrinkFetches);
         }
         return fetched.get().bytes() > 0
-                && ready.stream()
-                        .anyMatch(cursor ->
-                                cursor.isCompared() && cursor.fetchOffset() < cursor.sourceEnd());
+                && ready.stream().anyMatch(cursor -> cursor.isCompared() && cursor.isBehind());
     }
 
     /**
-     * Kafka returns nothing if compaction has removed the last batches of a log. An empty response
-     * proves that only for a compacted topic, because a slow read from tiered storage looks the
-     * same. mlog returns gap batches instead.
+     * An empty response never shows that the source has no records at an offset: compaction and a
+     * slow remote store look the same. Only a later batch or an {@link EmptyTail} lets the copy
+     * skip offsets.
      */
-    private boolean mayEndInHole(FetchCursor cursor) {
-        return !link.sourceIsMlog()
-                && cursor.partition().local().settings().topic().compact()
-                && link.delayMs(ticket) == 0;
+    private void fetchAlone(FetchCursor cursor) {
+        moveToEnd(cursor);
+        EmptyTail tail = cursor.tail();
+        if (tail != null) {
+            examine(cursor, tail);
+            return;
+        }
+        long sentAtMs = link.nowMs();
+        int maxBytes = (int) Math.min(cursor.aloneBytes(), link.requestBytes());
+        Optional<Fetched> fetched = connection.fetchAlone(cursor, maxBytes, MAX_WAIT_MS);
+        if (fetched.isEmpty()) {
+            endStep();
+        } else if (append(List.of(cursor), fetched.get(), sentAtMs).isEmpty()) {
+            cursor.growFetches(bufferBytes);
+        } else if (!cursor.shrinkFetches() && !cursor.beginTail(link.nowMs())) {
+            cursor.failed(
+                    "the source returns no records at offset %d, although the partition ends at %d: check the source's remote store, or produce a record to the partition if compaction has removed its last records"
+                            .formatted(cursor.fetchOffset(), cursor.sourceEnd()),
+                    link.nowMs());
+        }
     }
 
-    private void fetchAlone(FetchCursor cursor) {
-        long sentAtMs = link.nowMs();
-        connection
-                .fetchAlone(cursor)
-                .ifPresent(fetched -> append(List.of(cursor), fetched, sentAtMs, true));
+    private void examine(FetchCursor cursor, EmptyTail tail) {
+        attempt(
+                cursor,
+                () -> {
+                    EmptyTail.Finding found =
+                            tail.step(connection, bytes -> ticket = link.charge(bytes));
+                    if (found != EmptyTail.Finding.UNFINISHED) {
+                        cursor.endTail();
+                    }
+                    if (found == EmptyTail.Finding.EMPTY) {
+                        copy(cursor, MemoryRecords.EMPTY.buffer(), link.nowMs());
+                    }
+                });
+        endStep();
+    }
+
+    private void moveToEnd(FetchCursor cursor) {
+        cursors.remove(cursor.partition());
+        cursors.put(cursor.partition(), cursor);
     }
 
     /** Returns the partitions that are behind the source, but have received nothing. */
-    private List<FetchCursor> append(
-            List<FetchCursor> requested, Fetched fetched, long sentAtMs, boolean alone) {
+    private List<FetchCursor> append(List<FetchCursor> requested, Fetched fetched, long sentAtMs) {
         ticket = fetched.bytes() > 0 ? link.charge(fetched.bytes()) : ticket;
         Predicate<FetchCursor> same =
                 fetched.byName() && !fetched.partitions().isEmpty()
@@ -253,11 +289,16 @@ final class FetchRounds {
                         if (!cursor.partition().isWanted(link.links())) {
                             return;
                         }
-                        copy(cursor, records, sentAtMs, alone);
+                        if (records.hasRemaining() || !cursor.isBehind()) {
+                            copy(cursor, records, sentAtMs);
+                        } else {
+                            cursor.partition()
+                                    .sawSourceEnd(
+                                            cursor.sourceEnd(), cursor.fetchOffset(), link.nowMs());
+                        }
                         if (records.position() > 0) {
-                            cursors.remove(cursor.partition());
-                            cursors.put(cursor.partition(), cursor);
-                        } else if (cursor.fetchOffset() < cursor.sourceEnd()) {
+                            moveToEnd(cursor);
+                        } else if (cursor.isBehind()) {
                             unserved.add(cursor);
                         }
                     });
@@ -290,10 +331,11 @@ final class FetchRounds {
         return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
     }
 
-    private void copy(FetchCursor cursor, ByteBuffer records, long sentAtMs, boolean alone)
-            throws CopyStopped {
+    /** Without records, the source must be known to have none after the local log. */
+    private void copy(FetchCursor cursor, ByteBuffer records, long sentAtMs) throws CopyStopped {
         CopiedPartition partition = cursor.partition();
         long nowMs = link.nowMs();
+
         partition.beginAppend(cursor.position().logEndOffset() <= cursor.sourceStart(), sentAtMs);
         BatchCopy copy =
                 new BatchCopy(
@@ -303,10 +345,11 @@ final class FetchRounds {
                                 valueOf(
                                         connection
                                                 .epochEnds(List.of(cursor), _ -> epoch)
-                                                .apply(cursor)));
+                                                .apply(cursor)),
+                        start -> link.readersArePast(partition, start, sentAtMs));
         if (records.hasRemaining()) {
             copy.append(records, connection.memory().room());
-        } else if (alone || cursor.fetchOffset() >= cursor.sourceEnd()) {
+        } else {
             copy.skipToEnd();
         }
         cursor.succeeded();

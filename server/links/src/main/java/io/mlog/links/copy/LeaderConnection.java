@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -23,6 +24,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -32,6 +36,8 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -110,12 +116,54 @@ final class LeaderConnection implements AutoCloseable {
     }
 
     /** Fetches outside the session, so that no other partition can take the room of the records. */
-    Optional<Fetched> fetchAlone(FetchCursor cursor) {
-        FetchRequest.PartitionData request = cursor.request(1);
+    Optional<Fetched> fetchAlone(FetchCursor cursor, int maxBytes, int maxWaitMs) {
+        return fetchAlone(cursor, cursor.request(maxBytes), maxWaitMs);
+    }
+
+    /** The same for records that were already copied. */
+    Optional<Fetched> fetchAt(FetchCursor cursor, long offset, int maxBytes) {
+        return fetchAlone(
+                cursor,
+                new FetchRequest.PartitionData(
+                        cursor.partition().sourceId(),
+                        offset,
+                        FetchRequest.INVALID_LOG_START_OFFSET,
+                        maxBytes,
+                        Optional.of(cursor.sourceEpoch())),
+                0);
+    }
+
+    private Optional<Fetched> fetchAlone(
+            FetchCursor cursor, FetchRequest.PartitionData request, int maxWaitMs) {
         return fetched(
-                        send(fetchOf(Map.of(cursor.name(), request), 1, 0)),
+                        send(fetchOf(Map.of(cursor.name(), request), request.maxBytes, maxWaitMs)),
                         Map.of(request.topicId, cursor.name().topic()))
                 .filter(fetched -> fetched.partitions.containsKey(cursor.name()));
+    }
+
+    /** The size of the partition on the broker's disks; empty if the broker does not report it. */
+    OptionalLong logBytes(FetchCursor cursor) {
+        var wanted = new DescribeLogDirsRequestData();
+        wanted.topics()
+                .add(
+                        new DescribableLogDirTopic()
+                                .setTopic(cursor.name().topic())
+                                .setPartitions(List.of(cursor.name().partition())));
+        try {
+            return ((DescribeLogDirsResponse)
+                            send(new DescribeLogDirsRequest.Builder(wanted)).responseBody())
+                    .data().results().stream()
+                            .flatMap(directory -> directory.topics().stream())
+                            .filter(topic -> topic.name().equals(cursor.name().topic()))
+                            .flatMap(topic -> topic.partitions().stream())
+                            .filter(each ->
+                                    each.partitionIndex() == cursor.name().partition()
+                                            && !each.isFutureKey())
+                            .mapToLong(each -> each.partitionSize())
+                            .max();
+        } catch (UnsupportedVersionException unsupported) {
+            return OptionalLong.empty();
+        }
     }
 
     private static FetchRequest.Builder fetchOf(
@@ -137,7 +185,7 @@ final class LeaderConnection implements AutoCloseable {
                 : Optional.of(new Fetched(partitions, bytes, version < FETCH_BY_TOPIC_ID));
     }
 
-    /** Sends ListOffsets for the earliest or latest offsets. */
+    /** Sends ListOffsets. */
     Function<FetchCursor, Offset> offsets(List<FetchCursor> cursors, long timestamp) {
         Map<String, ListOffsetsTopic> topics = new HashMap<>();
         for (FetchCursor cursor : cursors) {

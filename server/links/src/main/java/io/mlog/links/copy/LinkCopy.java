@@ -51,6 +51,7 @@ final class LinkCopy {
     private final FeatureContext context;
     private final Sources sources;
     private final FetchBuffers buffers;
+    private final Readers readers;
     private final Bandwidth bandwidth = new Bandwidth();
     private final Map<Node, SourceFetcher> fetchers = new HashMap<>();
     private final AtomicBoolean outdated = new AtomicBoolean();
@@ -59,8 +60,14 @@ final class LinkCopy {
     private volatile Link definition;
     private volatile boolean closed;
 
-    LinkCopy(FeatureContext context, Sources sources, FetchBuffers buffers, Link link) {
+    LinkCopy(
+            FeatureContext context,
+            Sources sources,
+            FetchBuffers buffers,
+            Readers readers,
+            Link link) {
         this.context = context;
+        this.readers = readers;
         this.sources = sources;
         this.buffers = buffers;
         this.definition = link;
@@ -295,8 +302,9 @@ final class LinkCopy {
         return definition.sourceClusterId();
     }
 
-    boolean sourceIsMlog() {
-        return definition.sourceIsMlog();
+    /** See {@link Readers#arePast}. */
+    boolean readersArePast(CopiedPartition partition, long offset, long sinceMs) {
+        return readers.arePast(definition, partition.local().name(), offset, sinceMs);
     }
 
     LinksImage links() {

@@ -29,12 +29,14 @@ public final class LinkFetchers implements Feature {
     private final FeatureContext context;
     private final Sources sources;
     private final FetchBuffers buffers;
+    private final Readers readers;
     private final Map<String, LinkCopy> copies = new ConcurrentHashMap<>();
     private volatile Map<Partition, CopiedPartition> led = Map.of();
     private boolean closed;
 
-    public LinkFetchers(FeatureContext context, Sources sources) {
+    public LinkFetchers(FeatureContext context, Sources sources, Readers readers) {
         this.context = context;
+        this.readers = readers;
         this.sources = sources;
         this.buffers = new FetchBuffers(context.memory());
     }
@@ -64,7 +66,8 @@ public final class LinkFetchers implements Feature {
                                 ? 0
                                 : Math.max(1, link.bytesPerSecond() / leaders.size());
                 copies.computeIfAbsent(
-                                link.name(), _ -> new LinkCopy(context, sources, buffers, link))
+                                link.name(),
+                                _ -> new LinkCopy(context, sources, buffers, readers, link))
                         .update(link, following, bytesPerSecond);
                 ended.remove(link.name());
             }
@@ -123,7 +126,10 @@ public final class LinkFetchers implements Feature {
     public void report(FindingReport report) {
         CopyReport.reportPauses(context.log().image().links(), report);
         CopyReport.reportStops(context.log().image(), report);
-        copies.values().forEach(copy -> CopyReport.reportFailures(copy, report));
+        for (LinkCopy copy : copies.values()) {
+            CopyReport.reportFailures(copy, report);
+            CopyReport.reportSkips(copy, report);
+        }
     }
 
     @Override

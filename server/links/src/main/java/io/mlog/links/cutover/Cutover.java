@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes following topics writable without losing a record: it waits for a small lag, fences the
@@ -67,11 +68,12 @@ public final class Cutover implements Switch {
     }
 
     @Override
-    public Response plan(Link link, List<String> names, Request request) {
+    public Response plan(
+            Link link, List<String> names, Request request, boolean acceptsMissingOffsets) {
         List<MovingTopic> topics = MovingTopic.unpromoted(context.log().image(), link, names);
         return topics.isEmpty()
                 ? nothingToPromote(names)
-                : checks.plan(link, topics, request.noFence());
+                : checks.plan(link, topics, request.noFence(), acceptsMissingOffsets);
     }
 
     static Response nothingToPromote(List<String> names) {
@@ -144,6 +146,7 @@ public final class Cutover implements Switch {
         private long endsReadAtMs;
         private long smallestLag = Long.MAX_VALUE;
         private boolean mayBePromoted;
+        private @Nullable OffsetWait finalOffsets;
 
         Attempt(SwitchJob job, List<String> names) {
             this.job = job;
@@ -158,6 +161,13 @@ public final class Cutover implements Switch {
             try {
                 job.retry(() -> checks.requireOnSource(job.link(), topics()));
                 beforeFence.forEach(this::synchronize);
+                OffsetWait early =
+                        new OffsetWait(job, groups.beforeFence(job.link(), names), this::nowMs);
+                job.await(() -> {
+                    requireAttended();
+                    topics();
+                    return early.obstacle();
+                });
                 job.await(this::catchUp);
                 if (fenced) {
                     job.status("fencing the source");
@@ -181,11 +191,15 @@ public final class Cutover implements Switch {
             }
         }
 
-        /** Copies up to the source's ends in rounds, until a round is short. */
-        private Optional<String> catchUp() {
+        private void requireAttended() {
             if (job.unattendedMs() > ABANDONED_MS) {
                 throw new MlogException(ErrorCode.INVALID_REQUEST, "its command was interrupted");
             }
+        }
+
+        /** Copies up to the source's ends in rounds, until a round is short. */
+        private Optional<String> catchUp() {
+            requireAttended();
             long fromMs = nowMs();
             List<MovingTopic> topics = topics();
             if (ends.isEmpty()) {
@@ -241,16 +255,24 @@ public final class Cutover implements Switch {
 
         private Optional<String> drainAndCopyOffsets() {
             Optional<String> obstacle = obstacle();
-            if (obstacle.isPresent()) {
-                return obstacle;
-            }
-            job.status("copying the group offsets");
-            List<String> notes = groups.copyFinal(job.link(), names);
-            // The source may have been written while the offsets were copied.
-            obstacle = obstacle();
             if (obstacle.isEmpty()) {
-                notes.forEach(job::note);
+                if (finalOffsets == null) {
+                    job.status("copying the group offsets");
+                    finalOffsets =
+                            new OffsetWait(job, groups.afterFence(job.link(), names), this::nowMs);
+                }
+                OffsetWait offsets = finalOffsets;
+                Optional<String> awaited = offsets.obstacle();
+                if (awaited.isPresent()) {
+                    return awaited;
+                }
+                // The source may have been written while the offsets were copied.
+                obstacle = obstacle();
+                if (obstacle.isEmpty()) {
+                    offsets.notes().forEach(job::note);
+                }
             }
+            finalOffsets = null;
             return obstacle;
         }
 

@@ -8,6 +8,8 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic.Fence;
+import io.mlog.links.setup.RollbackNeeds;
+import io.mlog.links.setup.TopicFilter;
 import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
@@ -25,8 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.TopicConfig;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
 
@@ -37,13 +38,17 @@ public final class CutoverChecks {
     private final SourceFence fence;
     private final GroupSync groups;
     private final TopicSync topicSync;
+    private final Function<String, Optional<String>> syncFailure;
 
+    /** {@code syncFailure} tells why the last round of the link with that name has failed. */
     public CutoverChecks(
             MetadataLog log,
             Sources sources,
             SourceFence fence,
             GroupSync groups,
-            TopicSync topicSync) {
+            TopicSync topicSync,
+            Function<String, Optional<String>> syncFailure) {
+        this.syncFailure = syncFailure;
         this.log = log;
         this.sources = sources;
         this.fence = fence;
@@ -53,7 +58,11 @@ public final class CutoverChecks {
 
     /** What prevents a cutover of the link's following topics now, as sentences. Blocks. */
     public List<String> blockers(Link link, Map<TopicPartition, Partition> progress) {
-        List<MovingTopic> topics = following(link);
+        List<MovingTopic> topics =
+                following(link).stream()
+                        .filter(topic ->
+                                !TopicFilter.unnamedVendorTopics(link.include()).test(topic.name()))
+                        .toList();
         List<String> blockers =
                 inMetadata(link, topics.isEmpty() ? topics : MovingTopic.all(log.image(), link));
         if (topics.isEmpty() || !blockers.isEmpty()) {
@@ -82,30 +91,59 @@ public final class CutoverChecks {
                         "an open transaction in %s has no record from the last minute: commit or abort it on the source"
                                 .formatted(listed(idle)));
             }
-            fence.plan(link, topics);
+            groups.missing(link).forEach(reason -> blockers.add(OffsetWait.withRemedy(reason)));
+            plan(link, topics);
         } catch (MlogException failure) {
             blockers.add(failure.reason());
         }
         return blockers;
     }
 
-    Response plan(Link link, List<MovingTopic> topics, boolean noFence) {
+    /** The fences. An mlog source would reject its fence if another cluster has set one. */
+    private Map<String, Fence> plan(Link link, List<MovingTopic> topics) {
+        List<String> taken = link.sourceIsMlog() ? fence.fencedByOthers(link, topics) : List.of();
+        if (!taken.isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "the source has fenced %s for the cutover to another cluster: roll that cutover back, or run 'mlog link unfence' against the source"
+                            .formatted(listed(taken)));
+        }
+        return fence.plan(link, topics);
+    }
+
+    Response plan(
+            Link link, List<MovingTopic> topics, boolean noFence, boolean acceptsMissingOffsets) {
         List<String> blockers = inMetadata(link, topics);
         List<Change> changes = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         try {
             if (blockers.isEmpty()) {
                 requireOnSource(link, topics);
-                blockers.addAll(groups.blockers(link));
-                Map<String, Fence> fences = noFence ? Map.of() : fence.plan(link, topics);
+                groups.plan(
+                        link,
+                        names(topics),
+                        acceptsMissingOffsets
+                                ? warnings::add
+                                : reason -> blockers.add(OffsetWait.withRemedy(reason)),
+                        warnings::add);
+                Map<String, Fence> fences = noFence ? Map.of() : plan(link, topics);
                 fences.forEach((topic, planned) ->
-                        SourceFence.change(link, topic, planned).ifPresent(changes::add));
-                warnings.addAll(groups.warnings(link, names(topics)));
+                        changes.addAll(SourceFence.changes(link, topic, planned)));
                 warnings.addAll(aboutFences(fences.values()));
+                if (noFence || !link.sourceIsMlog()) {
+                    warnings.addAll(aboutOtherCutovers(link, topics));
+                }
                 if (!link.sourceIsMlog()) {
                     warnings.addAll(aboutRollback(link, topics));
                 }
+                syncFailure
+                        .apply(link.name())
+                        .ifPresent(reason ->
+                                warnings.add(
+                                        "configs, ACLs or quotas may differ from the source: "
+                                                + reason));
             }
+
         } catch (MlogException failure) {
             blockers.add(failure.reason());
             if (failure.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
@@ -232,7 +270,9 @@ public final class CutoverChecks {
                 .map(method ->
                         switch (method) {
                             case ACL ->
-                                    "move or stop the producers first: on the source they fail with TOPIC_AUTHORIZATION_FAILED, and super users can still write";
+                                    "move or stop the producers first: on the source they fail with TOPIC_AUTHORIZATION_FAILED, and super users and MSK's IAM clients can still write";
+                            case ACL_AND_SIZE ->
+                                    "move or stop the producers first: on the source they fail with TOPIC_AUTHORIZATION_FAILED, or with MESSAGE_TOO_LARGE if no ACL applies to them";
                             case MESSAGE_SIZE ->
                                     "move or stop the producers first: on the source they fail with MESSAGE_TOO_LARGE, and records of up to 10 bytes still pass";
                             case MLOG ->
@@ -241,44 +281,31 @@ public final class CutoverChecks {
                 .toList();
     }
 
+    private List<String> aboutOtherCutovers(Link link, List<MovingTopic> topics) {
+        try {
+            List<String> fenced = fence.fencedByOthers(link, topics);
+            return fenced.isEmpty()
+                    ? List.of()
+                    : List.of(
+                            "the source already rejects writes to %s: if a cutover to another cluster has caused that, both clusters will accept writes at the same offsets"
+                                    .formatted(listed(fenced)));
+        } catch (MlogException failure) {
+            return List.of(
+                    "a cutover to another cluster could not be ruled out: " + failure.reason());
+        }
+    }
+
+    /** Nothing about a rollback blocks the cutover. */
     private List<String> aboutRollback(Link link, List<MovingTopic> topics) {
-        // A fence's ACL hides the permission that the user has without it.
-        List<String> unfenced =
-                names(
-                        topics.stream()
-                                .filter(topic -> topic.linked().sourceFence().isEmpty())
-                                .toList());
-        SourceAccess access = SourceAccess.read(sources.of(link), unfenced);
-        List<String> needed = new ArrayList<>();
-        if (!access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
-            needed.add("CLUSTER_ACTION on the cluster");
-        }
-        List<String> readOnly = access.lacking(AclOperation.WRITE, unfenced);
-        if (!readOnly.isEmpty()) {
-            needed.add("WRITE on " + listed(readOnly));
-        }
         List<String> warnings = new ArrayList<>();
         warnings.add(
-                needed.isEmpty()
-                        ? "a rollback is possible only while nothing else writes to these topics on the source"
-                        : "a rollback will not be possible until the source grants the link's user "
-                                + String.join(" and ", needed));
-        List<String> restamped =
-                names(
-                        topics.stream()
-                                .filter(topic ->
-                                        "LogAppendTime"
-                                                .equals(
-                                                        topic.image()
-                                                                .configs()
-                                                                .get(
-                                                                        TopicConfig
-                                                                                .MESSAGE_TIMESTAMP_TYPE_CONFIG)))
-                                .toList());
-        if (!restamped.isEmpty()) {
-            warnings.add(
-                    "a rollback will change the LogAppendTime timestamps of new records in "
-                            + listed(restamped));
+                "a rollback is possible only while nothing else writes to these topics on the source");
+        try {
+            warnings.addAll(
+                    new RollbackNeeds(sources.of(link), names(topics))
+                            .warnings(SourceFence.byAcl(topics)));
+        } catch (MlogException failure) {
+            warnings.add("the needs of a rollback could not be checked: " + failure.reason());
         }
         return warnings;
     }

@@ -41,7 +41,8 @@ public final class Failover implements Switch {
     }
 
     @Override
-    public Response plan(Link link, List<String> names, Request request) {
+    public Response plan(
+            Link link, List<String> names, Request request, boolean acceptsMissingOffsets) {
         List<MovingTopic> topics = MovingTopic.unpromoted(context.log().image(), link, names);
         if (topics.isEmpty()) {
             return Cutover.nothingToPromote(names);

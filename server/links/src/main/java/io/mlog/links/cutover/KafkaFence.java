@@ -1,17 +1,18 @@
 package io.mlog.links.cutover;
 
+import io.mlog.core.links.SourceConfigs;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic.Fence;
 import io.mlog.core.metadata.image.LinkedTopic.FenceMethod;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.links.source.Source;
-import io.mlog.links.source.SourceProperties;
+import io.mlog.links.source.SourcePermissions;
 import io.mlog.links.source.Sources;
+import io.mlog.links.sync.SourceGroups;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.SwitchLink.Change;
 import io.mlog.services.Retry;
-import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,25 +21,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
@@ -51,18 +52,18 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Fences topics on Apache Kafka, which has no read-only state. Both methods let open transactions
- * end, and neither is complete: super users ignore the ACL, and tiny records fit the size limit.
+ * end, and neither is complete: super users and MSK's IAM clients ignore the ACL, and tiny records
+ * fit the size limit.
  */
 final class KafkaFence implements Fencing {
     private static final String CONFIG = TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
 
-    /** The size of a transaction marker. Below it, open transactions hang until Kafka restarts. */
-    private static final String MARKER_BYTES = "78";
+    private static final Optional<String> FENCE_LIMIT =
+            Optional.of(Integer.toString(SourceConfigs.FENCE_BYTES));
 
     private static final AccessControlEntry DENY_WRITE =
             new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY);
-    private static final ResourcePatternFilter ALL_TOPICS =
-            new ResourcePatternFilter(ResourceType.TOPIC, null, PatternType.ANY);
+
     private static final Retry PROPAGATION = new Retry(10, 200);
     private static final int PROPAGATION_CHECKS = 25;
 
@@ -75,33 +76,44 @@ final class KafkaFence implements Fencing {
     }
 
     /**
-     * Chooses the ACL only for a topic that already has an ACL. With {@code
-     * allow.everyone.if.no.acl.found}, a first ACL would lock out the topic's readers. Without that
-     * setting, only super users can write to such a topic.
+     * Chooses both methods where possible, but the ACL only for a topic that already has one. With
+     * {@code allow.everyone.if.no.acl.found}, a first ACL would lock out the topic's readers.
+     * Without that setting, only super users can write to such a topic.
      */
     Map<String, Fence> choose(Link link, List<String> topics) {
         Source source = sources.of(link);
-        SourceAccess access = SourceAccess.read(source, topics);
-        Set<AclBinding> acls = access.allowsOnCluster(AclOperation.ALTER) ? acls(source) : Set.of();
+        Map<String, Optional<String>> limits = ownLimits(source, anyBroker(source), topics);
+        requireUnfenced(link, limited(limits));
+        SourcePermissions access = SourcePermissions.read(source, topics);
+        Set<AclBinding> acls =
+                access.allowsOnCluster(AclOperation.ALTER)
+                        ? SourcePermissions.topicAcls(source)
+                        : Set.of();
         Set<ResourcePattern> patterns =
                 acls.stream().map(AclBinding::pattern).collect(Collectors.toSet());
+        Set<String> unalterable = Set.copyOf(access.lacking(AclOperation.ALTER_CONFIGS, topics));
+        boolean mayRecordBoth = log.image().level() >= MetadataLevel.DOUBLE_FENCES;
         Map<String, Fence> fences = new HashMap<>();
-        List<String> bySize = new ArrayList<>();
+        List<String> denied = new ArrayList<>();
         for (String topic : topics) {
             var applies = new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.MATCH);
-            if (patterns.stream().anyMatch(applies::matches)) {
+            boolean hasDenial = acls.contains(denial(topic));
+            boolean addsAcl = !hasDenial && patterns.stream().anyMatch(applies::matches);
+            Optional<String> limit = limits.getOrDefault(topic, Optional.empty());
+            if (!unalterable.contains(topic) && (mayRecordBoth || !addsAcl)) {
                 fences.put(
                         topic,
                         new Fence(
-                                FenceMethod.ACL,
-                                acls.contains(denial(topic))
-                                        ? Optional.of("denied")
-                                        : Optional.empty()));
+                                addsAcl ? FenceMethod.ACL_AND_SIZE : FenceMethod.MESSAGE_SIZE,
+                                limit));
+            } else if (addsAcl || hasDenial) {
+                fences.put(
+                        topic,
+                        new Fence(FenceMethod.ACL, Optional.of("denied").filter(_ -> hasDenial)));
             } else {
-                bySize.add(topic);
+                denied.add(topic);
             }
         }
-        List<String> denied = access.lacking(AclOperation.ALTER_CONFIGS, bySize);
         if (!denied.isEmpty()) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
@@ -109,27 +121,73 @@ final class KafkaFence implements Fencing {
                                     + " ALTER_CONFIGS on the topics, or stop the producers and use --no-fence")
                             .formatted(MovingTopic.listed(denied)));
         }
-        ownLimits(
-                        source,
-                        SourceEnds.requireBrokers(source.metadata(List.of())).iterator().next(),
-                        bySize)
-                .forEach((topic, limit) ->
-                        fences.put(topic, new Fence(FenceMethod.MESSAGE_SIZE, limit)));
         return fences;
     }
 
-    private static Set<AclBinding> acls(Source source) {
-        try {
-            var filter = new AclBindingFilter(ALL_TOPICS, AccessControlEntryFilter.ANY);
-            return Set.copyOf(
-                    source.await(source.admin().describeAcls(filter).values(), "list the ACLs"));
-        } catch (MlogException failure) {
-            if (Stream.of(failure.getSuppressed())
-                    .anyMatch(SecurityDisabledException.class::isInstance)) {
-                return Set.of();
-            }
-            throw failure;
+    private static void requireUnfenced(Link link, List<String> fenced) {
+        if (!fenced.isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "another cutover has fenced %s on the source, so another cluster may accept writes at the same offsets: roll that cutover back; if its cluster no longer has these topics, remove the fence with %s"
+                            .formatted(
+                                    MovingTopic.listed(fenced),
+                                    new FenceCommands(link, fenced.getFirst())
+                                            .limit(Optional.empty())));
         }
+    }
+
+    /** An ACL does not show whether a cutover or the source's operator has added it. */
+    @Override
+    public List<String> fencedByOthers(Link link, List<String> topics) {
+        Source source = sources.of(link);
+        Node broker = anyBroker(source);
+        Set<String> fenced = new TreeSet<>(limited(ownLimits(source, broker, topics)));
+        if (new SourceGroups(source).areAllListed()) {
+            Set<AclBinding> found = denials(source, broker);
+            topics.stream().filter(topic -> found.contains(denial(topic))).forEach(fenced::add);
+        }
+        return List.copyOf(fenced);
+    }
+
+    /** By topic, the commands that would restore the parts of its fence that the source lacks. */
+    Map<String, List<String>> removedParts(Link link, List<MovingTopic> topics) {
+        Source source = sources.of(link);
+        Node broker = anyBroker(source);
+        Map<String, List<String>> commands = new HashMap<>();
+        List<String> byAcl = namesWith(topics, fence -> fence.method() != FenceMethod.MESSAGE_SIZE);
+        Set<AclBinding> found = byAcl.isEmpty() ? Set.of() : denials(source, broker);
+        byAcl.stream()
+                .filter(topic -> !found.contains(denial(topic)))
+                .forEach(topic ->
+                        commands.computeIfAbsent(topic, _ -> new ArrayList<>())
+                                .add(new FenceCommands(link, topic).denial("--add")));
+        ownLimits(source, broker, namesWith(topics, fence -> fence.method().limitsSize()))
+                .forEach((topic, limit) -> {
+                    if (!limit.equals(FENCE_LIMIT)) {
+                        commands.computeIfAbsent(topic, _ -> new ArrayList<>())
+                                .add(new FenceCommands(link, topic).limit(FENCE_LIMIT));
+                    }
+                });
+        return commands;
+    }
+
+    private static List<String> namesWith(List<MovingTopic> topics, Predicate<Fence> wanted) {
+        return topics.stream()
+                .filter(topic -> topic.linked().sourceFence().filter(wanted).isPresent())
+                .map(MovingTopic::name)
+                .toList();
+    }
+
+    private static List<String> limited(Map<String, Optional<String>> limits) {
+        return limits.keySet().stream()
+                .filter(topic -> FENCE_LIMIT.equals(limits.get(topic)))
+                .sorted()
+                .toList();
+    }
+
+    private static Node anyBroker(Source source) {
+        SourceEnds.requireBrokers(source.metadata(List.of()));
+        return source.anyNode();
     }
 
     @Override
@@ -150,16 +208,26 @@ final class KafkaFence implements Fencing {
         for (MovingTopic topic :
                 SourceFence.recorded(MovingTopic.named(log.image(), link, names))) {
             Fence fence = topic.linked().sourceFence().orElseThrow();
-            if (!changesSource(fence)) {
-                continue;
-            }
             // An ACL outlives its topic, but a config does not.
-            if (fence.method() == FenceMethod.ACL) {
+            if (fence.addsAcl()) {
                 denials.add(denial(topic.name()));
-            } else if (SourceEnds.has(metadata, topic.image())) {
-                limits.put(topic.name(), fenced ? Optional.of(MARKER_BYTES) : fence.previous());
+            }
+            if (fence.method().limitsSize() && SourceEnds.has(metadata, topic.image())) {
+                limits.put(topic.name(), fenced ? FENCE_LIMIT : fence.previous());
             }
         }
+        if (!fenced) {
+            // A limit that has replaced the fence belongs to the source's operator.
+            ownLimits(source, source.anyNode(), Set.copyOf(limits.keySet()))
+                    .forEach((topic, now) -> {
+                        if (now.isPresent()
+                                && !now.equals(FENCE_LIMIT)
+                                && !now.equals(limits.get(topic))) {
+                            limits.remove(topic);
+                        }
+                    });
+        }
+
         setDenials(source, denials, fenced);
         setLimits(source, limits);
         for (Node broker : SourceEnds.requireBrokers(metadata)) {
@@ -218,13 +286,19 @@ final class KafkaFence implements Fencing {
         if (denials.isEmpty()) {
             return true;
         }
+        Set<AclBinding> found = denials(source, broker);
+        return denials.stream().allMatch(denial -> found.contains(denial) == present);
+    }
+
+    private static Set<AclBinding> denials(Source source, Node broker) {
         var request =
                 new DescribeAclsRequest.Builder(
-                        new AclBindingFilter(ALL_TOPICS, DENY_WRITE.toFilter()));
+                        new AclBindingFilter(SourcePermissions.ALL_TOPICS, DENY_WRITE.toFilter()));
         DescribeAclsResponse response = source.send(broker, request, DescribeAclsResponse.class);
-        SourceEnds.requireNoError(response.data().errorCode(), "its ACLs");
-        Set<AclBinding> found = new HashSet<>(DescribeAclsResponse.aclBindings(response.acls()));
-        return denials.stream().allMatch(denial -> found.contains(denial) == present);
+        if (response.error().error() != Errors.SECURITY_DISABLED) {
+            SourceEnds.requireNoError(response.data().errorCode(), "its ACLs");
+        }
+        return new HashSet<>(DescribeAclsResponse.aclBindings(response.acls()));
     }
 
     /** The limit of each topic; empty if the topic uses the broker's default. */
@@ -264,44 +338,6 @@ final class KafkaFence implements Fencing {
                             .map(config -> config.value()));
         }
         return limits;
-    }
-
-    /** The change, with the command of Kafka's tools that undoes it. */
-    static Optional<Change> change(Link link, String topic, Fence fence) {
-        if (!changesSource(fence)) {
-            return Optional.empty();
-        }
-        String address = link.bootstrap().getFirst().toString();
-        String protocol = link.properties().getOrDefault(SourceProperties.PROTOCOL, "PLAINTEXT");
-        String server =
-                "--bootstrap-server "
-                        + (address.matches("[\\w.:-]+") ? address : ShellWord.of(address))
-                        + (protocol.equals("PLAINTEXT") ? "" : " --command-config FILE");
-        return Optional.of(
-                fence.method() == FenceMethod.ACL
-                        ? new Change(
-                                "add an ACL that denies WRITE on topic %s to User:*"
-                                        .formatted(topic),
-                                "kafka-acls.sh %s --remove --deny-principal 'User:*' --operation Write --topic %s"
-                                        .formatted(server, topic))
-                        : new Change(
-                                "set %s=%s on topic %s".formatted(CONFIG, MARKER_BYTES, topic),
-                                "kafka-configs.sh %s --alter --topic %s %s"
-                                        .formatted(
-                                                server,
-                                                topic,
-                                                fence.previous()
-                                                        .map(limit ->
-                                                                "--add-config "
-                                                                        + CONFIG
-                                                                        + "="
-                                                                        + limit)
-                                                        .orElse("--delete-config " + CONFIG))));
-    }
-
-    /** An ACL that the source already had belongs to its operator. */
-    private static boolean changesSource(Fence fence) {
-        return fence.method() != FenceMethod.ACL || fence.previous().isEmpty();
     }
 
     private static AclBinding denial(String topic) {

@@ -4,6 +4,7 @@ import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -86,6 +87,10 @@ public record MovingTopic(TopicImage image, LinkedTopic linked) {
     public static String listed(Collection<?> items) {
         return items.stream().limit(LISTED).map(Object::toString).collect(Collectors.joining(", "))
                 + (items.size() > LISTED ? " and " + (items.size() - LISTED) + " more" : "");
+    }
+
+    public boolean isCompacted() {
+        return image.configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "").contains("compact");
     }
 
     public String name() {

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Blocks writes to topics on the source, and keeps the record of that in the metadata. The record
@@ -52,13 +54,38 @@ public final class SourceFence {
     }
 
     /** What the fence changes on the source, and how an operator undoes that. */
-    public static Optional<Change> change(Link link, String topic, Fence fence) {
+    public static List<Change> changes(Link link, String topic, Fence fence) {
         return fence.method() == FenceMethod.MLOG
-                ? Optional.of(
+                ? List.of(
                         new Change(
                                 "make topic %s read-only".formatted(topic),
                                 "mlog link rollback %s --topics %s".formatted(link.name(), topic)))
-                : KafkaFence.change(link, topic, fence);
+                : new FenceCommands(link, topic).changes(fence);
+    }
+
+    /** Those of the topics that something other than this link has fenced. */
+    List<String> fencedByOthers(Link link, List<MovingTopic> topics) {
+        List<String> unrecorded =
+                MovingTopic.names(
+                        topics.stream()
+                                .filter(topic -> topic.linked().sourceFence().isEmpty())
+                                .toList());
+        return unrecorded.isEmpty() ? List.of() : fencing(link).fencedByOthers(link, unrecorded);
+    }
+
+    /** By topic, the commands that would restore a recorded fence that Kafka no longer has. */
+    Map<String, List<String>> removedParts(Link link, List<MovingTopic> topics) {
+        return link.sourceIsMlog() || recorded(topics).isEmpty()
+                ? Map.of()
+                : kafka.removedParts(link, topics);
+    }
+
+    /** The topics to which this link's fence denies WRITE. */
+    public static Set<String> byAcl(List<MovingTopic> topics) {
+        return topics.stream()
+                .filter(topic -> topic.linked().sourceFence().filter(Fence::addsAcl).isPresent())
+                .map(MovingTopic::name)
+                .collect(Collectors.toSet());
     }
 
     /** Records the previous state of the topics, and then fences them. */
@@ -86,7 +113,7 @@ public final class SourceFence {
         }
     }
 
-    static List<MovingTopic> recorded(List<MovingTopic> topics) {
+    public static List<MovingTopic> recorded(List<MovingTopic> topics) {
         return topics.stream().filter(topic -> topic.linked().sourceFence().isPresent()).toList();
     }
 

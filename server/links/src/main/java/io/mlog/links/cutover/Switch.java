@@ -12,7 +12,7 @@ public interface Switch {
      *
      * @param topics the sorted names of the selected topics, in any state
      */
-    Response plan(Link link, List<String> topics, Request request);
+    Response plan(Link link, List<String> topics, Request request, boolean acceptsMissingOffsets);
 
     /** Moves the job's topics, beginning at the step that the metadata shows for each. */
     void run(SwitchJob job);

@@ -42,6 +42,7 @@ public final class SwitchJob {
     private final List<String> notes = new ArrayList<>();
     private String status = "starting";
     private @Nullable String cancelled;
+    private boolean acceptsMissingOffsets;
     private long polledAtMs;
     private long progressedAtMs;
 
@@ -146,6 +147,15 @@ public final class SwitchJob {
         return sentence.length() <= MAX_SENTENCE_CHARS
                 ? sentence
                 : sentence.substring(0, MAX_SENTENCE_CHARS) + "...";
+    }
+
+    /** Also applies to a cutover that is already waiting for those offsets. */
+    synchronized void acceptMissingOffsets() {
+        acceptsMissingOffsets = true;
+    }
+
+    synchronized boolean acceptsMissingOffsets() {
+        return acceptsMissingOffsets;
     }
 
     /** The time since an operator last asked for the progress. */

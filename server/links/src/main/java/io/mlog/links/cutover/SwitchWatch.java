@@ -26,18 +26,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * Reports writes to the source after a cutover or failover, and switches that were left unfinished.
- * It never changes the source. Thread-safe.
+ * Reports writes to the source after a cutover or failover, fences that have vanished, and switches
+ * that were left unfinished. It never changes the source. Thread-safe.
  */
 public final class SwitchWatch implements LinkTask {
     private final MetadataLog log;
     private final Sources sources;
+    private final SourceFence fence;
     private final Switches switches;
 
     /** The offsets that only the source has. They stay while the source does not respond. */
     private final Map<TopicId, List<String>> lateWrites = new ConcurrentHashMap<>();
 
-    public SwitchWatch(MetadataLog log, Sources sources, Switches switches) {
+    /** The commands that would restore each topic's fence. */
+    private final Map<TopicId, List<String>> removedFences = new ConcurrentHashMap<>();
+
+    public SwitchWatch(MetadataLog log, Sources sources, SourceFence fence, Switches switches) {
+        this.fence = fence;
         this.log = log;
         this.sources = sources;
         this.switches = switches;
@@ -49,6 +54,7 @@ public final class SwitchWatch implements LinkTask {
         lateWrites
                 .keySet()
                 .removeIf(id -> image.links().topic(id).filter(SwitchWatch::isWatched).isEmpty());
+        removedFences.keySet().retainAll(lateWrites.keySet());
         List<MovingTopic> watched =
                 MovingTopic.all(image, link).stream()
                         .filter(topic -> isWatched(topic.linked()))
@@ -68,6 +74,13 @@ public final class SwitchWatch implements LinkTask {
                                 ? List.of()
                                 : afterCutover(topic, ends));
             }
+            List<MovingTopic> existing =
+                    watched.stream()
+                            .filter(topic -> ends.containsKey(topic.partitions().getFirst()))
+                            .toList();
+            Map<String, List<String>> removed = fence.removedParts(link, existing);
+            watched.forEach(topic ->
+                    removedFences.put(topic.id(), removed.getOrDefault(topic.name(), List.of())));
         } catch (MlogException failure) {
             if (watched.stream().allMatch(topic -> topic.linked().failedOver())) {
                 return; // The source is expected to be offline.
@@ -136,6 +149,16 @@ public final class SwitchWatch implements LinkTask {
                             late.size(),
                             lateSentence(link, topic, MovingTopic.listed(late)));
                 }
+                List<String> restoring = removedFences.getOrDefault(topic.id(), List.of());
+                if (!restoring.isEmpty() && isWatched(topic.linked())) {
+                    findings.topic(
+                            Level.WARNING,
+                            FindingCause.LINK_FENCE_REMOVED,
+                            topic.name(),
+                            0,
+                            "the fence of link %s was removed from the source, so producers may write there again. Pause the tool that manages the topic, and run: %s"
+                                    .formatted(link.name(), String.join("; ", restoring)));
+                }
                 if (!moving.contains(topic.name())) {
                     unfinished(link, topic)
                             .ifPresent(sentence ->
@@ -162,6 +185,17 @@ public final class SwitchWatch implements LinkTask {
                 .formatted(link.name(), offsets);
     }
 
+    private static String onSource(Link link, LinkedTopic topic) {
+        if (topic.state() == LinkState.FENCED
+                && topic.sourceFence().isEmpty()
+                && !link.sourceIsMlog()) {
+            return "the source accepts them, although any write there prevents the rollback";
+        }
+        return topic.sourceFence().isPresent()
+                ? "the source may be fenced"
+                : "the source may accept them";
+    }
+
     private static Optional<String> unfinished(Link link, MovingTopic topic) {
         Optional<Kind> interrupted =
                 switch (topic.linked().state()) {
@@ -174,10 +208,11 @@ public final class SwitchWatch implements LinkTask {
                     case PROMOTED -> Optional.empty();
                 };
         return interrupted.map(kind ->
-                "the %s of %s was interrupted, and producers cannot use either cluster: repeat 'mlog link %s %s' with the same --topics%s"
+                "the %s of %s was interrupted, so this cluster rejects writes, and %s: repeat 'mlog link %s %s' with the same --topics%s"
                         .formatted(
                                 kind,
                                 topic.name(),
+                                onSource(link, topic.linked()),
                                 kind,
                                 link.name(),
                                 kind == Kind.FAILOVER ? "" : ", or add --abort to undo it"));

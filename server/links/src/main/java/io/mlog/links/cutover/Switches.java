@@ -9,6 +9,7 @@ import io.mlog.features.FeatureContext;
 import io.mlog.links.setup.TopicFilter;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.AcceptMissingOffsets;
 import io.mlog.protocol.SwitchLink.Action;
 import io.mlog.protocol.SwitchLink.Kind;
 import io.mlog.protocol.SwitchLink.Request;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Serves SwitchLink on the controller, and runs at most one {@link SwitchJob} for each link.
@@ -49,6 +51,15 @@ public final class Switches implements AutoCloseable {
 
     /** Blocks only for a plan. */
     public Response serve(Request request) {
+        return serve(request, false);
+    }
+
+    /** The same for a cutover that continues without the offsets of some groups. */
+    public AcceptMissingOffsets.Response serve(AcceptMissingOffsets.Request request) {
+        return AcceptMissingOffsets.Response.of(serve(request.cutover(), true));
+    }
+
+    private Response serve(Request request, boolean acceptsMissingOffsets) {
         if (request.timeoutMs().orElse(1) <= 0) {
             throw invalid(
                     "timeoutMs is %s, but must be positive"
@@ -57,14 +68,41 @@ public final class Switches implements AutoCloseable {
         Link link = context.log().image().links().existing(request.name());
         Switch work = requireNonNull(kinds.get(request.kind()));
         return switch (request.action()) {
-            case PLAN -> work.plan(link, matching(link, request.topics()), request);
-            case START -> start(request.with(Action.START, named(link, request.topics())), work);
-            case ABORT -> start(request.with(Action.ABORT, matching(link, request.topics())), work);
+            case PLAN ->
+                    work.plan(
+                            link,
+                            withoutVendors(link, request, matching(link, request.topics())),
+                            request,
+                            acceptsMissingOffsets);
+            case START ->
+                    start(
+                            request.with(
+                                    Action.START,
+                                    withoutVendors(link, request, named(link, request.topics()))),
+                            work,
+                            acceptsMissingOffsets);
+            case ABORT ->
+                    start(
+                            request.with(Action.ABORT, matching(link, request.topics())),
+                            work,
+                            false);
+
             case POLL -> poll(request);
         };
     }
 
-    private synchronized Response start(Request request, Switch work) {
+    /** A link of an earlier release may follow a vendor's topics, which a fence would break. */
+    private static List<String> withoutVendors(Link link, Request request, List<String> topics) {
+        Predicate<String> unnamed =
+                TopicFilter.unnamedVendorTopics(link.include())
+                        .and(TopicFilter.unnamedVendorTopics(request.topics()));
+        return request.kind() == Kind.CUTOVER
+                ? topics.stream().filter(unnamed.negate()).toList()
+                : topics;
+    }
+
+    private synchronized Response start(
+            Request request, Switch work, boolean acceptsMissingOffsets) {
         requireOpen();
         jobs.values()
                 .removeIf(job ->
@@ -87,6 +125,9 @@ public final class Switches implements AutoCloseable {
             if (covers(other, request)
                     && other.isAbort() == job.isAbort()
                     && other.request().noFence() == request.noFence()) {
+                if (acceptsMissingOffsets) {
+                    other.acceptMissingOffsets();
+                }
                 return other.poll();
             }
             if (!replaces(request, other.request())) {
@@ -98,6 +139,9 @@ public final class Switches implements AutoCloseable {
                                         MovingTopic.listed(other.topics())));
             }
             other.cancel("an operator has aborted it");
+        }
+        if (acceptsMissingOffsets) {
+            job.acceptMissingOffsets();
         }
         jobs.put(request.name(), job);
         threads.execute(() -> {

@@ -1,6 +1,7 @@
 package io.mlog.links.feature;
 
 import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.LinkTask;
@@ -23,9 +24,11 @@ import io.mlog.links.setup.Recopy;
 import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Sources;
 import io.mlog.links.sync.AccessSync;
+import io.mlog.links.sync.GroupReaders;
 import io.mlog.links.sync.GroupSync;
 import io.mlog.links.verify.Verification;
 import io.mlog.metrics.Samples;
+import io.mlog.protocol.AcceptMissingOffsets;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.CreateLink;
 import io.mlog.protocol.DeleteLink;
@@ -48,6 +51,7 @@ import io.mlog.services.Workers.OnFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -73,7 +77,7 @@ final class RunningLinks implements Feature, LinkService {
         this.context = context;
         Workers workers = context.workers();
         sources = new Sources(context);
-        fetchers = new LinkFetchers(context, sources);
+        fetchers = new LinkFetchers(context, sources, new GroupReaders(context, services, sources));
         progress = new LinkProgress(context, fetchers);
         requests =
                 new LinkRequests(
@@ -106,7 +110,8 @@ final class RunningLinks implements Feature, LinkService {
         requests.on(UnfenceTopics.Request.class, fences::unfence);
         requests.on(
                 ReverseLink.Request.class, new ReverseLinks(context, definitions, groups)::serve);
-        cutoverChecks = new CutoverChecks(context.log(), sources, fence, groups, topics);
+        cutoverChecks =
+                new CutoverChecks(context.log(), sources, fence, groups, topics, this::syncFailure);
         switches =
                 new Switches(
                         context,
@@ -124,7 +129,8 @@ final class RunningLinks implements Feature, LinkService {
                                         new Rollback(context, sources, progress, fence, groups),
                                 SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
         requests.on(SwitchLink.Request.class, switches::serve);
-        tasks.add(new SwitchWatch(context.log(), sources, switches));
+        requests.on(AcceptMissingOffsets.Request.class, switches::serve);
+        tasks.add(new SwitchWatch(context.log(), sources, fence, switches));
 
         rounds =
                 new SyncRounds(
@@ -165,9 +171,17 @@ final class RunningLinks implements Feature, LinkService {
         Link link = image.links().existing(request.name().get());
         var reports = progress.of(link);
         List<String> blockers = new ArrayList<>(cutoverChecks.blockers(link, reports));
-        rounds.failure(link.name()).ifPresent(blockers::add);
+        // While topics follow, the list must name only what a cutover would be rejected for.
+        if (image.links().topicsOf(link.name()).stream()
+                .noneMatch(topic -> topic.state() == LinkState.FOLLOWING)) {
+            syncFailure(link.name()).ifPresent(blockers::add);
+        }
         return new DescribeLinks.Response(
                 List.of(new LinkDescription(image, link, reports).details(blockers)));
+    }
+
+    private Optional<String> syncFailure(String link) {
+        return rounds.failure(link);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mlog.links.rollback;
 
 import io.mlog.links.sync.Leaders;
+import io.mlog.links.sync.PartOfRoom;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -37,7 +38,7 @@ final class FetchedRecords implements AutoCloseable {
     private final long from;
     private final boolean committedOnly;
     private final Room room;
-    private final CountingRoom counted = new CountingRoom();
+    private final PartOfRoom counted;
     private final Queue<AbortedTransaction> ahead =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     private final Set<Long> aborting = new HashSet<>();
@@ -58,6 +59,7 @@ final class FetchedRecords implements AutoCloseable {
         this.from = from;
         this.committedOnly = isolation == IsolationLevel.READ_COMMITTED;
         this.room = room;
+        this.counted = new PartOfRoom(room);
         ahead.addAll(Objects.requireNonNullElse(fetched.abortedTransactions(), List.of()));
         for (int at = 0; Leaders.hasBatch(bytes, at); at += BatchHeader.sizeBytes(bytes, at)) {
             if (BatchHeader.sizeBytes(bytes, at) < BatchHeader.SIZE
@@ -100,10 +102,10 @@ final class FetchedRecords implements AutoCloseable {
             }
             openBatch(positions.get(++batch));
         }
-        long before = counted.heldBytes;
+        long before = counted.heldBytes();
         LogRecord record = reader.next();
-        recordBytes = Math.max(0, Math.min(sizeBytes(record), counted.heldBytes - before));
-        counted.heldBytes -= recordBytes;
+        recordBytes = Math.max(0, Math.min(sizeBytes(record), counted.heldBytes() - before));
+        counted.handOver(recordBytes);
         return record.offset() < limit ? record : null;
     }
 
@@ -144,6 +146,11 @@ final class FetchedRecords implements AutoCloseable {
         return BatchHeader.producerId(bytes, positions.get(batch));
     }
 
+    /** The stored size of the current record's batch. */
+    int batchBytes() {
+        return BatchHeader.sizeBytes(bytes, positions.get(batch));
+    }
+
     Codec codec() {
         return Codec.of(BatchHeader.codecId(bytes, positions.get(batch)));
     }
@@ -169,37 +176,5 @@ final class FetchedRecords implements AutoCloseable {
             reader = null;
         }
         counted.giveBackAll();
-    }
-
-    /** The current batch's part of a room that other cursors share. */
-    private final class CountingRoom implements Room {
-        private long heldBytes;
-
-        @Override
-        public void take(long amount) {
-            room.take(amount);
-            heldBytes += amount;
-        }
-
-        @Override
-        public void giveBack(long amount) {
-            room.giveBack(amount);
-            heldBytes -= amount;
-        }
-
-        @Override
-        public void giveBackAll() {
-            giveBack(heldBytes);
-        }
-
-        @Override
-        public void takeOffHeap(long amount, long held) {
-            room.takeOffHeap(amount, held);
-        }
-
-        @Override
-        public void giveBackOffHeap(long amount) {
-            room.giveBackOffHeap(amount);
-        }
     }
 }

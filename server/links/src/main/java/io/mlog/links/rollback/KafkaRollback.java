@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.image.LinkState;
-import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.links.cutover.MovingTopic;
-import io.mlog.links.cutover.SourceAccess;
 import io.mlog.links.cutover.SourceEnds;
 import io.mlog.links.cutover.SourceFence;
 import io.mlog.links.cutover.SwitchJob;
+import io.mlog.links.source.Source;
+import io.mlog.links.source.SourcePermissions;
 import io.mlog.links.sync.GroupSync;
 import io.mlog.links.sync.Leaders;
 import io.mlog.links.sync.LocalLeaders;
@@ -51,7 +51,11 @@ final class KafkaRollback implements Rollback.Steps {
      */
     private static final long SETTLE_MS = 2_000;
 
+    /** How long a plan reads the new records. */
+    private static final long PLAN_READING_MS = 3_000;
+
     private final ReturningTopics topics;
+    private final RollbackChecks checks;
     private final SourceFence fence;
     private final GroupSync groups;
     private final Map<TopicPartition, PartitionReplay> replays = new HashMap<>();
@@ -66,25 +70,29 @@ final class KafkaRollback implements Rollback.Steps {
 
     KafkaRollback(ReturningTopics topics, SourceFence fence, GroupSync groups) {
         this.topics = topics;
+        this.checks = new RollbackChecks(topics, groups);
         this.fence = fence;
         this.groups = groups;
     }
 
     @Override
     public void plan(List<Change> changes, List<String> warnings) {
-        check(1);
+        compareLogs(false);
+        long deadlineMs = topics.context().timer().nowMs() + PLAN_READING_MS;
+        checks.require(() -> topics.context().timer().nowMs() < deadlineMs, warnings::add);
         Map<TopicPartition, SourceEnds.End> there = topics.sourceEnds();
         Map<TopicPartition, Partition> here = topics.localEnds();
         List<TopicPartition> deleted = new ArrayList<>();
         for (MovingTopic topic : topics.all()) {
-            topic.linked()
-                    .sourceFence()
-                    .flatMap(recorded -> SourceFence.change(topics.link(), topic.name(), recorded))
-                    .ifPresent(change ->
+            topic.linked().sourceFence().stream()
+                    .flatMap(recorded ->
+                            SourceFence.changes(topics.link(), topic.name(), recorded).stream())
+                    .forEach(change ->
                             changes.add(
                                     new Change(
                                             "remove the fence of topic " + topic.name(),
                                             change.change())));
+
             if (!there.keySet().containsAll(topic.partitions())) {
                 changes.add(
                         new Change(
@@ -108,10 +116,12 @@ final class KafkaRollback implements Rollback.Steps {
         }
         changes.add(
                 new Change(
-                        "set the offsets of the groups that have read these topics in this cluster",
+                        "set the offsets of the groups that have read the link's topics in this cluster",
                         "kafka-consumer-groups.sh --reset-offsets"));
         warnings.add(
                 "stop all clients of these topics first, and start them on the source only when the rollback is complete: an earlier write on the source makes it fail permanently");
+        warnings.add(
+                "the copies in this cluster get no further records: to keep their consumers here, delete the topics here afterwards, so that the link copies them again");
         warnings.add(
                 "aborted records, and changes of configs, ACLs, quotas and users, are not returned");
         mention(
@@ -147,10 +157,10 @@ final class KafkaRollback implements Rollback.Steps {
                                     .formatted(name, requireNonNull(replays.get(name)).position()));
                 };
         inDoubt = !MovingTopic.in(LinkState.FENCED, topics.all()).isEmpty();
-        job.retry(() -> check(Long.MAX_VALUE));
-        topics.fence(job);
-        job.await(this::addPartitions);
-        job.retry(() -> fence.lift(topics.link(), topics.names()));
+        job.retry(() -> compareLogs(true));
+        requireNeeds(job);
+        prepare(job, !inDoubt);
+
         job.await(this::replay);
         job.note(
                 "the source has the committed records of %s at the same offsets"
@@ -162,6 +172,62 @@ final class KafkaRollback implements Rollback.Steps {
                 "copied the group offsets: restart the clients with the source's address, because running clients reject its lower leader epochs");
     }
 
+    private void requireNeeds(SwitchJob job) {
+        job.status("checking that the source accepts the new records");
+        job.retry(() ->
+                checks.require(
+                        () -> {
+                            job.check();
+                            job.progressed();
+                            return true;
+                        },
+                        _ -> {}));
+    }
+
+    /** The steps before the first record is returned. A first attempt undoes them if one fails. */
+    private void prepare(SwitchJob job, boolean first) {
+        List<String> fenced = MovingTopic.names(SourceFence.recorded(topics.all()));
+        boolean lifted = false;
+        try {
+            topics.fence(job);
+            // Clients could write until now.
+            requireNeeds(job);
+            lifted = true;
+            job.retry(() -> fence.lift(topics.link(), topics.names()));
+            job.retry(this::requireWrite);
+            job.await(this::addPartitions);
+        } catch (MlogException failure) {
+            if (first) {
+                undo(job, lifted ? fenced : List.of());
+            }
+            throw failure;
+        }
+    }
+
+    private void requireWrite() {
+        List<String> denied =
+                SourcePermissions.read(topics.source(), topics.names())
+                        .lacking(AclOperation.WRITE, topics.names());
+        if (!denied.isEmpty()) {
+            throw Rollback.impossible(
+                    "the source must first grant the link's user WRITE on " + listed(denied));
+        }
+    }
+
+    private void undo(SwitchJob job, List<String> unfenced) {
+        try {
+            if (!unfenced.isEmpty()) {
+                job.retry(() -> fence.apply(topics.link(), unfenced));
+            }
+            topics.commit(job, topic -> new LinkStep.AbortRollback(topic.id()));
+            job.note(
+                    "nothing was returned, so this cluster accepts writes to %s again"
+                            .formatted(listed(topics.names())));
+        } catch (MlogException failure) {
+            job.note("the first steps could not be undone: " + failure.reason());
+        }
+    }
+
     @Override
     public List<String> blockSource(SwitchJob job) {
         job.retry(() -> fence.apply(topics.link(), topics.names()));
@@ -171,9 +237,11 @@ final class KafkaRollback implements Rollback.Steps {
     }
 
     /**
-     * Throws if the rollback is impossible. Compares at most that many fetches of each partition.
+     * Throws if the source's logs cannot be continued.
+     *
+     * @param fully false to compare only one fetch of each partition
      */
-    private void check(long maxFetches) {
+    private void compareLogs(boolean fully) {
         List<String> failedOver = topics.where(topic -> topic.linked().failedOver()).names();
         if (!failedOver.isEmpty()) {
             throw Rollback.impossible(
@@ -181,7 +249,7 @@ final class KafkaRollback implements Rollback.Steps {
                             .formatted(listed(failedOver)));
         }
         Map<TopicPartition, SourceEnds.End> there = topics.sourceEnds();
-        requirePermissions(there.keySet());
+
         Map<TopicPartition, Partition> here = topics.localEnds();
         Leaders source = new SourceBrokers(topics.source());
         for (MovingTopic topic : MovingTopic.in(LinkState.PROMOTED, topics.all())) {
@@ -192,7 +260,7 @@ final class KafkaRollback implements Rollback.Steps {
                 replay.begin(end);
                 // An aborted rollback has left its records on the source.
                 for (long fetches = 0;
-                        fetches < maxFetches && replay.position() < Math.min(end, localEnd);
+                        (fully || fetches == 0) && replay.position() < Math.min(end, localEnd);
                         fetches++) {
                     try (WorkMemory memory = topics.memory()) {
                         replay.compare(source, Math.min(end, localEnd), false, memory);
@@ -201,39 +269,12 @@ final class KafkaRollback implements Rollback.Steps {
                 if (end > Math.max(localEnd, replay.position())) {
                     throw replay.taken(localEnd);
                 }
+                if (fully) {
+                    try (WorkMemory memory = topics.memory()) {
+                        replay.requireFilledReplaced(localEnd, memory);
+                    }
+                }
             }
-        }
-    }
-
-    private void requirePermissions(Set<TopicPartition> there) {
-        SourceAccess access = SourceAccess.read(topics.source(), topics.names());
-        List<String> needed = new ArrayList<>();
-        if (!access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
-            needed.add("CLUSTER_ACTION on the cluster");
-        }
-        // A fence's ACL hides whether the user may write without it.
-        mention(
-                needed,
-                "WRITE on %s",
-                access.lacking(
-                        AclOperation.WRITE,
-                        topics.where(topic ->
-                                        topic.linked()
-                                                .sourceFence()
-                                                .filter(recorded ->
-                                                        recorded.method()
-                                                                == LinkedTopic.FenceMethod.ACL)
-                                                .isEmpty())
-                                .names()));
-        mention(
-                needed,
-                "ALTER on %s",
-                access.lacking(
-                        AclOperation.ALTER,
-                        topics.where(topic -> !there.containsAll(topic.partitions())).names()));
-        if (!needed.isEmpty()) {
-            throw Rollback.impossible(
-                    "the source must first grant the link's user " + String.join(" and ", needed));
         }
     }
 
@@ -252,8 +293,7 @@ final class KafkaRollback implements Rollback.Steps {
                     .await(topics.source().admin().createPartitions(added).all(), "add partitions");
         } catch (MlogException failure) {
             // The source's controller has added them already, but its brokers do not list them yet.
-            if (Stream.of(failure.getSuppressed())
-                    .noneMatch(InvalidPartitionsException.class::isInstance)) {
+            if (!Source.isCausedBy(failure, InvalidPartitionsException.class)) {
                 throw failure;
             }
         }
@@ -342,6 +382,7 @@ final class KafkaRollback implements Rollback.Steps {
                                 new LocalLeaders(topics.context()),
                                 name,
                                 topic.linked().cutoverOffset(name.partition()),
+                                topic.isCompacted(),
                                 new Fillers(
                                         1
                                                 + ThreadLocalRandom.current()
@@ -349,7 +390,7 @@ final class KafkaRollback implements Rollback.Steps {
                                 () -> progressed.accept(name)));
     }
 
-    private static long logEnd(Map<TopicPartition, SourceEnds.End> ends, TopicPartition name) {
+    static long logEnd(Map<TopicPartition, SourceEnds.End> ends, TopicPartition name) {
         SourceEnds.End end = ends.get(name);
         return end == null ? 0 : end.logEnd();
     }

@@ -9,6 +9,7 @@ import io.mlog.links.source.Sources;
 import io.mlog.protocol.FenceTopics;
 import io.mlog.protocol.UnfenceTopics;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,6 +27,18 @@ public record MlogFence(MetadataLog log, Sources sources) implements Fencing {
                     links.fence(
                             new FenceTopics.Request(
                                     link.sourceClusterId(), log.image().clusterId(), ids)));
+        }
+    }
+
+    @Override
+    public List<String> fencedByOthers(Link link, List<String> topics) {
+        try (MlogClient client = new MlogClient(sources.of(link))) {
+            var request = new UnfenceTopics.Request(topics, Optional.empty(), true);
+            return client.call(links -> links.unfence(request)).fences().entrySet().stream()
+                    .filter(fence -> !fence.getValue().equals(log.image().clusterId()))
+                    .map(Map.Entry::getKey)
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -77,6 +77,9 @@ final class MlogRollback implements Rollback.Steps {
     public void plan(List<Change> changes, List<String> warnings) {
         Map<TopicPartition, SourceEnds.End> ends = topics.sourceEnds();
         ReverseLink.Response reverse = check();
+        if (hasOtherTopics()) {
+            groups.checkCopyBack(topics.link(), topics.names());
+        }
         String abort =
                 "mlog link rollback %s --abort; the source then remains a read-only copy"
                         .formatted(topics.link().name());
@@ -129,9 +132,15 @@ final class MlogRollback implements Rollback.Steps {
     public void run(SwitchJob job) {
         ReturningTopics unfinished = topics.where(topic -> !topic.linked().rolledBack());
         if (!unfinished.names().isEmpty()) {
+            if (hasOtherTopics()) {
+                job.retry(() -> groups.checkCopyBack(topics.link(), topics.names()));
+            }
             job.retry(() -> reverse(job));
             job.await(() -> catchUp(job));
             unfinished.fence(job);
+            if (hasOtherTopics()) {
+                job.retry(() -> groups.copyBack(topics.link(), topics.names()));
+            }
             job.await(() -> cutOver(job, unfinished.names()));
             unfinished.commit(job, topic -> new LinkStep.FinishRollback(topic.id()));
         }
@@ -174,6 +183,12 @@ final class MlogRollback implements Rollback.Steps {
             }
         });
         return promoted;
+    }
+
+    /** The reverse link copies only the offsets in the returning topics. */
+    private boolean hasOtherTopics() {
+        return MovingTopic.all(topics.context().log().image(), topics.link()).size()
+                > topics.names().size();
     }
 
     /** Checks that the source can read the topics from this cluster. */

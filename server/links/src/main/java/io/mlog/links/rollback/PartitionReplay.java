@@ -4,7 +4,9 @@ import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 
 import io.mlog.core.producer.ProducerStates;
+import io.mlog.links.sync.KeyHash;
 import io.mlog.links.sync.Leaders;
+import io.mlog.links.sync.PartOfRoom;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -14,7 +16,10 @@ import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.Room;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +36,22 @@ final class PartitionReplay {
     private static final int MAX_FILLERS_PER_REQUEST = 500;
     private static final int MAX_BATCH_BYTES = 1 << 30;
 
+    /** Keeps {@link #filled} at about a megabyte. */
+    private static final int MAX_FILLED_KEYS = 15_000;
+
     private final Leaders local;
     private final TopicPartition partition;
     private final long cutoverOffset;
+    private final boolean compacted;
     private final Fillers fillers;
     private final Runnable progressed;
+
+    /**
+     * The records at whose offsets Kafka has a filler, by key. Replicas compact independently, so
+     * an earlier leader may have lacked them. A later record must replace each one.
+     */
+    private final Map<Long, Long> filled = new HashMap<>();
+
     private long position;
     private long producerId = BatchHeader.NO_PRODUCER_ID;
     private int sequence;
@@ -47,11 +63,13 @@ final class PartitionReplay {
             Leaders local,
             TopicPartition partition,
             long cutoverOffset,
+            boolean compacted,
             Fillers fillers,
             Runnable progressed) {
         this.local = local;
         this.partition = partition;
         this.cutoverOffset = cutoverOffset;
+        this.compacted = compacted;
         this.fillers = fillers;
         this.progressed = progressed;
         this.position = cutoverOffset;
@@ -67,9 +85,38 @@ final class PartitionReplay {
             if (position < sourceEnd) {
                 compare(source, sourceEnd, true, room);
             } else {
+                requireFilledReplaced(localEnd, room);
                 write(source, localEnd, batchBytes, room);
             }
             room.giveBackAll();
+        }
+        requireFilledReplaced(localEnd, room);
+    }
+
+    /** Throws unless compaction explains every filler at the offset of a local record. */
+    void requireFilledReplaced(long localEnd, Room room) {
+        long from = filled.isEmpty() ? localEnd : Collections.min(filled.values());
+        while (!filled.isEmpty() && from < localEnd) {
+            from = Math.max(from, local.logStartOffset(partition));
+            Room fetch = new PartOfRoom(room);
+            try (FetchedRecords here =
+                    new FetchedRecords(local, partition, from, READ_COMMITTED, fetch)) {
+                for (LogRecord later = here.next(localEnd);
+                        later != null;
+                        later = here.next(localEnd)) {
+                    long offset = later.offset();
+                    filled.computeIfPresent(
+                            KeyHash.of(later.key()),
+                            (_, earlier) -> earlier < offset ? null : earlier);
+                }
+                from = here.endOffset();
+            } finally {
+                fetch.giveBackAll();
+            }
+            progressed.run();
+        }
+        if (!filled.isEmpty()) {
+            throw taken(Collections.min(filled.values()));
         }
     }
 
@@ -88,6 +135,7 @@ final class PartitionReplay {
         }
         if (sourceEnd < position) {
             position = cutoverOffset;
+            filled.clear();
             restartProducers();
         }
     }
@@ -99,6 +147,9 @@ final class PartitionReplay {
      *     or compaction has removed taken for returned records.
      */
     void compare(Leaders source, long end, boolean resumed, Room room) {
+        if (filled.size() >= MAX_FILLED_KEYS) {
+            requireFilledReplaced(local.lastStableOffset(partition), room);
+        }
         long sourceStart = source.logStartOffset(partition);
         if (position < sourceStart) {
             require(resumed, position);
@@ -138,7 +189,10 @@ final class PartitionReplay {
                 own = here.get();
             } else if (other != null) {
                 require(there.isMarker() || isReplayed(there.producerId()), other.offset());
-                if (own != null && own.offset() == other.offset()) {
+                if (own != null && own.offset() == other.offset() && isFillerFor(there, own)) {
+                    filled.put(KeyHash.of(own.key()), own.offset());
+                    own = here.get();
+                } else if (own != null && own.offset() == other.offset()) {
                     long timestampMs =
                             there.hasLogAppendTime() ? other.timestampMs() : own.timestampMs();
                     LogRecord expected =
@@ -154,6 +208,10 @@ final class PartitionReplay {
                 other = there.next(limit);
             }
         }
+    }
+
+    private boolean isFillerFor(FetchedRecords there, LogRecord own) {
+        return compacted && own.key() != null && there.isMarker() && isReplayed(there.producerId());
     }
 
     /**

@@ -128,7 +128,7 @@ record ReplayWriter(Leaders source, TopicPartition partition) {
                             "raise the topic's limits for timestamps on the source";
                     case TOPIC_AUTHORIZATION_FAILED -> "grant the link's user WRITE on the topic";
                     case CLUSTER_AUTHORIZATION_FAILED ->
-                            "grant the link's user CLUSTER_ACTION on the cluster";
+                            "grant the link's user ALTER on the cluster, or CLUSTER_ACTION before Kafka 3.8";
                     default -> "check the topic on the source";
                 };
         // A leader may still apply the fence for a moment after its removal.

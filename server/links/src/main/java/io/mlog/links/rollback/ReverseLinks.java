@@ -10,11 +10,12 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.LinkSteps;
 import io.mlog.links.cutover.MovingTopic;
-import io.mlog.links.cutover.SourceAccess;
 import io.mlog.links.setup.LinkDefinitions;
 import io.mlog.links.source.Source;
+import io.mlog.links.source.SourcePermissions;
 import io.mlog.links.source.SourceProperties;
 import io.mlog.links.sync.GroupSync;
+import io.mlog.links.sync.SourceGroups;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -150,7 +151,11 @@ public record ReverseLinks(FeatureContext context, LinkDefinitions definitions, 
                     "the address belongs to cluster %s instead of %s"
                             .formatted(metadata.clusterId(), clusterId));
         }
-        SourceAccess access = SourceAccess.read(source, topics);
+        if (!new SourceGroups(source).areAllListed()) {
+            throw Rollback.impossible(
+                    "the user lacks DESCRIBE on the cluster, so it cannot list all groups");
+        }
+        SourcePermissions access = SourcePermissions.read(source, topics);
         for (AclOperation operation : List.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS)) {
             List<String> denied = access.lacking(operation, topics);
             if (!denied.isEmpty()) {

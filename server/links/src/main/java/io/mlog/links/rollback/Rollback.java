@@ -72,7 +72,8 @@ public final class Rollback implements Switch {
     }
 
     @Override
-    public Response plan(Link link, List<String> selected, Request request) {
+    public Response plan(
+            Link link, List<String> selected, Request request, boolean acceptsMissingOffsets) {
         List<String> names = pending(link, selected);
         if (names.isEmpty()) {
             return Response.plan(
@@ -216,7 +217,7 @@ public final class Rollback implements Switch {
         return staying.isEmpty()
                 ? List.of()
                 : List.of(
-                        "these topics are not returned, and cannot share a transaction with a returned topic: "
+                        "these topics are not returned, so their new records are missing on the source, and they cannot share a transaction with a returned topic: "
                                 + listed(staying));
     }
 

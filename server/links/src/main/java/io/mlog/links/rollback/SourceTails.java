@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.mlog.core.links.Failback;
 import io.mlog.core.metadata.image.LinkedTopic;
-import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.links.cutover.MovingTopic;
 import io.mlog.links.cutover.SwitchJob;
 import io.mlog.links.sync.Leaders;
@@ -47,11 +46,7 @@ final class SourceTails {
     /** Blocks, and passes a sentence about each tail to {@code tails}. */
     List<ReverseLink.Truncation> truncations(MovingTopic topic, Consumer<String> tails) {
         LinkedTopic linked = topic.linked();
-        boolean compacted =
-                topic.image()
-                        .configs()
-                        .getOrDefault(TopicConfigs.CLEANUP_POLICY, "")
-                        .contains("compact");
+
         List<ReverseLink.Truncation> truncations = new ArrayList<>();
         for (TopicPartition name : topic.partitions()) {
             long end = sourceEnds.getOrDefault(name, 0L);
@@ -77,7 +72,7 @@ final class SourceTails {
                                 && epoch == epochAt(source, name, offset);
                     });
             boolean written = requireNonNull(localEnds.get(name)).logEndOffset() > cutoverOffset;
-            failback.truncation(divergence, written && compacted)
+            failback.truncation(divergence, written && topic.isCompacted())
                     .ifPresent(each ->
                             truncations.add(
                                     new ReverseLink.Truncation(

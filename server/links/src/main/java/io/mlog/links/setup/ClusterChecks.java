@@ -71,6 +71,11 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
             report.optionally("the permissions on the cluster", this::checkPermissions);
             report.optionally("the permissions on groups", this::checkGroups);
         }
+        if (isConfluentCloud()) {
+            report.warnings()
+                    .add(
+                            "the source is Confluent Cloud: its role bindings are not ACLs and are not copied, and its ACLs have numeric principals that match no user here, so grant these permissions with 'mlog acl add'");
+        }
         report.optionally("the users", () -> checkUsers(acls));
         report.optionally("the features in use", () -> checkBrokerConfigs(hasAcls));
         report.optionally(
@@ -85,6 +90,11 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
         return unenforced;
     }
 
+    private boolean isConfluentCloud() {
+        return String.valueOf(source.metadata(List.of()).clusterId()).startsWith("lkc-")
+                || source.anyNode().host().endsWith(".confluent.cloud");
+    }
+
     private void checkPermissions() {
         Set<AclOperation> allowed =
                 source.await(
@@ -96,7 +106,8 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
                         "describe the cluster");
         new TreeMap<>(
                         Map.of(
-                                AclOperation.DESCRIBE, "the link needs to copy ACLs",
+                                AclOperation.DESCRIBE,
+                                        "the link needs to copy ACLs and to see all groups; without it, a cutover needs --accept-missing-offsets",
                                 AclOperation.DESCRIBE_CONFIGS, "the link needs to copy quotas",
                                 AclOperation.ALTER, "a cutover needs to fence the source"))
                 .forEach((operation, purpose) -> {

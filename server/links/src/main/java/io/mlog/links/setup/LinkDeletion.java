@@ -77,6 +77,9 @@ public record LinkDeletion(FeatureContext context) {
             case MESSAGE_SIZE ->
                     "leave max.message.bytes=78 (previously %s) on the source's topics"
                             .formatted(fence.previous().orElse("not set"));
+            case ACL_AND_SIZE ->
+                    "leave the ACL that denies WRITE to User:*, and max.message.bytes=78 (previously %s), on the source's topics"
+                            .formatted(fence.previous().orElse("not set"));
             case MLOG -> "leave the source's topics fenced";
         };
     }

@@ -50,7 +50,7 @@ record TopicChecks(FeatureContext context, Link link, Source source, ReportDraft
                                         .setIncludeTopicAuthorizedOperations(true)));
         Map<String, SourceTopic> all = SourceTopics.of(metadata);
         Map<String, SourceTopic> selected = new TreeMap<>(all);
-        selected.keySet().removeIf(new TopicFilter(link.include(), link.exclude()).negate());
+        selected.keySet().removeIf(TopicFilter.of(link).negate());
         report.summary()
                 .add(
                         "source: cluster %s with %s"
@@ -71,7 +71,19 @@ record TopicChecks(FeatureContext context, Link link, Source source, ReportDraft
                 .forEach(topic ->
                         TopicSync.conflict(context, link.name(), topic)
                                 .ifPresent(report.problems()::add));
-        checkConfigs(selected.values());
+        boolean isKafka = checkConfigs(selected.values());
+        if (isKafka) {
+            report.warnings()
+                    .add(
+                            "before a cutover, pause the tools that manage the source's topic configs or ACLs, such as Strimzi's Topic Operator and Terraform, or they remove the fence");
+            report.optionally(
+                    "the needs of a rollback",
+                    () ->
+                            report.warnings()
+                                    .addAll(
+                                            new RollbackNeeds(source, selected.keySet())
+                                                    .warnings(Set.of())));
+        }
         if (!selected.isEmpty()) {
             report.optionally("the disk space", () -> checkRoom(metadata.brokers(), selected));
         }
@@ -116,6 +128,12 @@ record TopicChecks(FeatureContext context, Link link, Source source, ReportDraft
                                 all.stream()
                                         .noneMatch(new TopicFilter(List.of(pattern), List.of())))
                         .toList());
+        report.warn(
+                "these topics belong to the source's vendor, and are copied only if --topics names them",
+                all.stream()
+                        .filter(new TopicFilter(link.include(), link.exclude()))
+                        .filter(topic -> !selected.contains(topic))
+                        .toList());
         String schemas = TopicSync.schemasTopic(context);
         if (all.contains(schemas) && !selected.contains(schemas)) {
             report.warnings()
@@ -154,18 +172,23 @@ record TopicChecks(FeatureContext context, Link link, Source source, ReportDraft
         }
     }
 
-    private void checkConfigs(Collection<SourceTopic> topics) {
+    /** Returns whether the configs show that the source is not mlog. */
+    private boolean checkConfigs(Collection<SourceTopic> topics) {
         Map<String, List<String>> warnings = new TreeMap<>();
+        Set<Boolean> ofMlog = new HashSet<>();
         SourceTopics.readConfigs(
                 source,
                 topics,
-                (topic, configs) ->
-                        warningsAbout(configs)
-                                .forEach(it ->
-                                        warnings.computeIfAbsent(it, _ -> new ArrayList<>())
-                                                .add(topic.name())),
+                (topic, configs) -> {
+                    ofMlog.add(configs.isOfMlog());
+                    warningsAbout(configs)
+                            .forEach(it ->
+                                    warnings.computeIfAbsent(it, _ -> new ArrayList<>())
+                                            .add(topic.name()));
+                },
                 (_, why) -> report.problems().add(why));
         warnings.forEach(report::warn);
+        return ofMlog.contains(false) && report.problems().isEmpty();
     }
 
     private static List<String> warningsAbout(SourceConfigs configs) {
@@ -181,7 +204,7 @@ record TopicChecks(FeatureContext context, Link link, Source source, ReportDraft
         }
         if (configs.isFenced()) {
             warnings.add(
-                    "the max.message.bytes of these topics is the fence of an earlier cutover, and is not copied");
+                    "the max.message.bytes of these topics is the fence of an earlier cutover, which is not copied, and prevents another cutover");
         }
         return warnings;
     }

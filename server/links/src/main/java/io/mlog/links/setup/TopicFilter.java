@@ -1,5 +1,7 @@
 package io.mlog.links.setup;
 
+import io.mlog.core.links.VendorTopics;
+import io.mlog.core.metadata.image.Link;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.text.BoundedPattern;
@@ -21,6 +23,25 @@ public final class TopicFilter implements Predicate<String> {
     public TopicFilter(List<String> include, List<String> exclude) {
         this.include = include.stream().map(TopicFilter::compile).toList();
         this.exclude = exclude.stream().map(TopicFilter::compile).toList();
+    }
+
+    /**
+     * The topics that a link copies: those that it selects, without unnamed {@link VendorTopics}.
+     */
+    public static Predicate<String> of(Link link) {
+        return new TopicFilter(link.include(), link.exclude())
+                .and(unnamedVendorTopics(link.include()).negate());
+    }
+
+    /** The vendors' topics that none of these patterns names. */
+    public static Predicate<String> unnamedVendorTopics(List<String> patterns) {
+        return topic ->
+                VendorTopics.isLeftOut(topic, List.of())
+                        && VendorTopics.isLeftOut(
+                                topic,
+                                patterns.stream()
+                                        .filter(text -> compile(text).matches(topic))
+                                        .toList());
     }
 
     /**

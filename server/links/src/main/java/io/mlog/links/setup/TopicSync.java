@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -233,7 +234,7 @@ public final class TopicSync implements LinkTask {
         }
 
         private List<SourceTopic> added(Map<String, SourceTopic> topics) {
-            TopicFilter filter = new TopicFilter(link.include(), link.exclude());
+            Predicate<String> filter = TopicFilter.of(link);
             List<SourceTopic> added = new ArrayList<>();
             for (SourceTopic topic : topics.values()) {
                 if (!topic.isKnownTo(link.name(), image) && filter.test(topic.name())) {

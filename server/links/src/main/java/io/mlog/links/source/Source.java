@@ -4,15 +4,16 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.tls.SystemTrust;
+import io.mlog.records.Room;
 import io.mlog.services.MemoryBudget;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,11 +40,13 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Time;
@@ -59,18 +62,24 @@ public final class Source implements AutoCloseable {
     private static final int MAX_IDLE_CLIENTS = 3;
     private static final int CALL_TIMEOUT_MS = 15_000;
 
+    /** The first attempt at each of several addresses, so that a silent one delays little. */
+    private static final int QUICK_TIMEOUT_MS = 2_000;
+
     private final String name;
     private final List<HostPort> addresses;
     private final Optional<String> clusterId;
     private final SourceProperties properties;
     private final MemoryBudget memory;
     private final SourceClients clients;
-    private final Deque<NetworkClient> idle = new ArrayDeque<>();
+    private final Deque<Client> idle = new ArrayDeque<>();
     private @Nullable Admin admin;
+    private boolean adminTimedOut;
     private boolean closed;
 
     /** The node that responded last, and then the brokers that it listed. */
     private volatile List<Node> known = List.of();
+
+    private record Client(NetworkClient network, ResponsePool pool) {}
 
     /**
      * @param name of the link
@@ -96,8 +105,10 @@ public final class Source implements AutoCloseable {
      */
     public synchronized Admin admin() {
         requireOpen();
-        if (admin == null) {
-            admin = clients.admin(bootstrapNodes(), memory);
+        if (admin == null || adminTimedOut) {
+            closeAdmin();
+            // Kafka's client waits for a silent broker longer than a call lasts.
+            admin = clients.admin(known.isEmpty() ? bootstrapNodes() : List.of(anyNode()), memory);
         }
         return admin;
     }
@@ -108,9 +119,16 @@ public final class Source implements AutoCloseable {
      * @param what the operation, such as {@code list the groups}
      */
     public <T> T await(KafkaFuture<T> result, String what) {
+        long fromMs = Time.SYSTEM.hiResClockMs();
         try {
             return result.get();
         } catch (ExecutionException e) {
+            synchronized (this) {
+                // The calls of a closed client fail with this exception too, but at once.
+                adminTimedOut |=
+                        e.getCause() instanceof TimeoutException
+                                && Time.SYSTEM.hiResClockMs() - fromMs >= CALL_TIMEOUT_MS / 2;
+            }
             throw failure(
                     "cannot %s on the source %s".formatted(what, this),
                     Objects.requireNonNullElse(e.getCause(), e));
@@ -137,16 +155,19 @@ public final class Source implements AutoCloseable {
 
     /** The same for any Metadata request. */
     public MetadataResponse metadata(MetadataRequest.Builder request) {
-        List<Node> candidates = Stream.concat(known.stream(), bootstrapNodes().stream()).toList();
-        Set<String> tried = new HashSet<>();
+        Map<String, Node> byAddress = new LinkedHashMap<>();
+        Stream.concat(known.stream(), bootstrapNodes().stream())
+                .forEach(node -> byAddress.putIfAbsent(address(node), node));
+        Deque<Node> waiting = new ArrayDeque<>(byAddress.values());
+        Set<Node> slow = new HashSet<>(byAddress.size() == 1 ? waiting : Set.of());
         long deadlineMs = Time.SYSTEM.hiResClockMs() + CALL_TIMEOUT_MS;
         MlogException failure = null;
-        for (Node node : candidates) {
-            if (!tried.add(address(node))) {
-                continue;
-            }
+        while (!waiting.isEmpty()) {
+            Node node = waiting.remove();
+            int timeoutMs = slow.contains(node) ? CALL_TIMEOUT_MS : QUICK_TIMEOUT_MS;
+            long fromMs = Time.SYSTEM.hiResClockMs();
             try {
-                MetadataResponse response = send(node, request, MetadataResponse.class);
+                var response = (MetadataResponse) exchange(node, request, timeoutMs, null);
                 requireSameCluster(node, response.clusterId());
                 known = Stream.concat(Stream.of(node), response.brokers().stream()).toList();
                 return response;
@@ -156,12 +177,15 @@ public final class Source implements AutoCloseable {
                                 ? e
                                 : failure;
             }
-            if (Time.SYSTEM.hiResClockMs() > deadlineMs) {
+            long nowMs = Time.SYSTEM.hiResClockMs();
+            if (nowMs - fromMs >= QUICK_TIMEOUT_MS / 2 && slow.add(node)) {
+                waiting.add(node);
+            }
+            if (nowMs > deadlineMs) {
                 // The next call begins with the nodes that this call has not reached.
                 known =
-                        candidates.stream()
+                        Stream.concat(waiting.stream(), byAddress.values().stream())
                                 .distinct()
-                                .sorted(Comparator.comparing(each -> tried.contains(address(each))))
                                 .toList();
                 break;
             }
@@ -197,43 +221,70 @@ public final class Source implements AutoCloseable {
     /** Sends the request once. After BROKER_NOT_AVAILABLE, the request may have taken effect. */
     public <R extends AbstractResponse> R send(
             Node node, AbstractRequest.Builder<?> request, Class<R> type) {
-        NetworkClient client = borrow();
+        return type.cast(exchange(node, request, CALL_TIMEOUT_MS, null));
+    }
+
+    /** Sends a fetch request. The response stays taken from {@code room}. */
+    public FetchResponse fetch(Node node, AbstractRequest.Builder<?> request, Room room) {
+        return (FetchResponse) exchange(node, request, CALL_TIMEOUT_MS, room);
+    }
+
+    private AbstractResponse exchange(
+            Node node, AbstractRequest.Builder<?> request, int timeoutMs, @Nullable Room room) {
+        Client client = borrow();
+        NetworkClient network = client.network;
+        boolean connected = false;
         boolean reusable = false;
         try {
             // A connection that the source closed while it was idle must not count as a failure.
-            if (!NetworkClientUtils.isReady(client, node, Time.SYSTEM.milliseconds())) {
-                client.close(node.idString());
+            if (!NetworkClientUtils.isReady(network, node, Time.SYSTEM.milliseconds())) {
+                network.close(node.idString());
             }
             if (!NetworkClientUtils.awaitReady(
-                    client, node, Time.SYSTEM, SourceClients.REQUEST_TIMEOUT_MS)) {
+                    network,
+                    node,
+                    Time.SYSTEM,
+                    Math.min(timeoutMs, SourceClients.REQUEST_TIMEOUT_MS))) {
                 throw new IOException("the connection timed out");
             }
+            connected = true;
+            client.pool.begin(room);
             ClientRequest sent =
-                    client.newClientRequest(
+                    network.newClientRequest(
                             node.idString(),
                             request,
                             Time.SYSTEM.milliseconds(),
                             true,
-                            CALL_TIMEOUT_MS,
+                            timeoutMs,
                             null);
-            R response =
-                    type.cast(
-                            NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
-                                    .responseBody());
+            AbstractResponse response =
+                    NetworkClientUtils.sendAndReceive(network, sent, Time.SYSTEM).responseBody();
             reusable = true;
             return response;
         } catch (IOException e) {
-            throw new MlogException(
-                    ErrorCode.BROKER_NOT_AVAILABLE,
-                    "the source does not respond at %s: check that every mlog broker can reach this address, and that its listener uses security.protocol=%s"
-                            .formatted(address(node), properties.protocol()));
+            // Before the connection is established, a huge size means another protocol.
+            throw (connected ? client.pool.rejection() : Optional.<MlogException>empty())
+                    .orElseGet(() ->
+                            new MlogException(
+                                    ErrorCode.BROKER_NOT_AVAILABLE,
+                                    "the source does not respond at %s: check that every mlog broker can reach this address, and that its listener uses security.protocol=%s"
+                                            .formatted(address(node), properties.protocol())));
         } catch (KafkaException | IllegalStateException | BufferUnderflowException e) {
             throw failure("a request to the source at " + address(node) + " failed", e);
         } finally {
-            if (!reusable || !keep(client)) {
-                client.close();
+            if (!reusable) {
+                network.close();
+            }
+            client.pool.end();
+            if (reusable && !keep(client)) {
+                network.close();
             }
         }
+    }
+
+    /** Whether a request has failed because of this exception of Kafka's client. */
+    public static boolean isCausedBy(MlogException failure, Class<? extends KafkaException> type) {
+        return Stream.of(failure.getSuppressed()).anyMatch(type::isInstance);
     }
 
     /** A new client, which the caller closes. The caller also releases complete responses. */
@@ -270,15 +321,19 @@ public final class Source implements AutoCloseable {
         return all;
     }
 
-    private synchronized NetworkClient borrow() {
+    private synchronized Client borrow() {
         requireOpen();
-        return idle.isEmpty()
-                ? clients.countedClient(
-                        new ManualMetadataUpdater(), memory, MetadataRecoveryStrategy.NONE)
-                : idle.pop();
+        if (!idle.isEmpty()) {
+            return idle.pop();
+        }
+        ResponsePool pool = new ResponsePool(memory);
+        return new Client(
+                clients.countedClient(
+                        new ManualMetadataUpdater(), pool, MetadataRecoveryStrategy.NONE),
+                pool);
     }
 
-    private synchronized boolean keep(NetworkClient client) {
+    private synchronized boolean keep(Client client) {
         return !closed && idle.size() < MAX_IDLE_CLIENTS && idle.offerFirst(client);
     }
 
@@ -345,11 +400,17 @@ public final class Source implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        idle.forEach(NetworkClient::close);
+        idle.forEach(client -> client.network.close());
         idle.clear();
+        closeAdmin();
+    }
+
+    private void closeAdmin() {
+        adminTimedOut = false;
         if (admin != null) {
             // Zero would wait for the client's thread without a limit.
             admin.close(Duration.ofMillis(1));
+            admin = null;
         }
     }
 

@@ -3,7 +3,6 @@ package io.mlog.links.source;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -86,13 +85,12 @@ final class SourceClients {
         return networkClient(selector, updater, maxInFlight, MetadataRecoveryStrategy.NONE);
     }
 
-    /** A client whose responses count as {@link MemoryKind#WORK} while they arrive. */
+    /** A client whose responses are limited by the pool, and leave it when they are complete. */
     NetworkClient countedClient(
-            MetadataUpdater updater, MemoryBudget memory, MetadataRecoveryStrategy recovery) {
-        WorkPool pool = new WorkPool(memory);
+            MetadataUpdater updater, ResponsePool pool, MetadataRecoveryStrategy recovery) {
         Selector selector =
                 new Selector(
-                        (int) Math.min(pool.size(), Integer.MAX_VALUE),
+                        Integer.MAX_VALUE,
                         IDLE_MS,
                         new Metrics(),
                         Time.SYSTEM,
@@ -125,7 +123,10 @@ final class SourceClients {
                                 .toList()),
                 Time.SYSTEM.milliseconds());
         NetworkClient client =
-                countedClient(metadata.updater(), memory, MetadataRecoveryStrategy.REBOOTSTRAP);
+                countedClient(
+                        metadata.updater(),
+                        new ResponsePool(memory),
+                        MetadataRecoveryStrategy.REBOOTSTRAP);
         try {
             Method create =
                     KafkaAdminClient.class.getDeclaredMethod(
@@ -236,34 +237,5 @@ final class SourceClients {
                                 throw e.getTargetException();
                             }
                         });
-    }
-
-    /** Never delays a response. Other work waits instead while the share is used up. */
-    private record WorkPool(MemoryBudget memory) implements MemoryPool {
-        @Override
-        public ByteBuffer tryAllocate(int bytes) {
-            memory.add(MemoryKind.WORK, bytes);
-            return ByteBuffer.allocate(bytes);
-        }
-
-        @Override
-        public void release(ByteBuffer buffer) {
-            memory.add(MemoryKind.WORK, -buffer.capacity());
-        }
-
-        @Override
-        public long size() {
-            return memory.shareBytes(MemoryKind.WORK);
-        }
-
-        @Override
-        public long availableMemory() {
-            return size();
-        }
-
-        @Override
-        public boolean isOutOfMemory() {
-            return false;
-        }
     }
 }

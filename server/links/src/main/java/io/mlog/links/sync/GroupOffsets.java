@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
@@ -45,6 +46,8 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
  * used, because it silently omits an offset that has an error. One thread; every method blocks.
  */
 final class GroupOffsets {
+    static final int GROUPS_AT_ONCE = 16;
+
     private final Coordinators cluster;
     private final Predicate<String> topics;
     private final TreeMap<String, Group> groups = new TreeMap<>();
@@ -137,6 +140,21 @@ final class GroupOffsets {
             }
         });
         return offsets;
+    }
+
+    /** A group's part of what {@link #read} has returned. */
+    static Map<TopicPartition, Offset> of(
+            Map<String, Supplier<Map<TopicPartition, Offset>>> read, Group group) {
+        return read.getOrDefault(group.name(), Map::of).get();
+    }
+
+    /** Throws if one of the groups cannot be read. */
+    void forEachOffset(List<Group> wanted, BiConsumer<TopicPartition, Offset> action) {
+        for (int from = 0; from < wanted.size(); from += GROUPS_AT_ONCE) {
+            read(wanted.subList(from, Math.min(wanted.size(), from + GROUPS_AT_ONCE)), false)
+                    .values()
+                    .forEach(offsets -> offsets.get().forEach(action));
+        }
     }
 
     private Map<TopicPartition, Offset> committed(String group, OffsetFetchResponseGroup response) {

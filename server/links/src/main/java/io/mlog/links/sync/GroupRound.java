@@ -19,6 +19,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +34,7 @@ import java.util.stream.Stream;
  * stop the others. One thread; every method blocks.
  */
 final class GroupRound {
-    private static final int GROUPS_AT_ONCE = 16;
+    private static final int MAX_SENTENCES = 20;
     private static final String SHARE_RESET = "share.auto.offset.reset";
 
     private final FeatureContext context;
@@ -45,7 +44,10 @@ final class GroupRound {
     private final SourceBrokers brokers;
     private final GroupOffsets source;
     private final GroupOffsets local;
+    private final boolean seesAllGroups;
     private final List<MlogException> failures = new ArrayList<>();
+    private final Map<String, Omission> omitted = new TreeMap<>();
+    private final Map<TopicPartition, Long> sourceEnds = new HashMap<>();
     private Map<TopicPartition, DescribeLinkedPartitions.Partition> leaders = Map.of();
     private boolean leadersAreFresh;
 
@@ -63,6 +65,28 @@ final class GroupRound {
         Offset localOffset(Partition partition) {
             return copy.commits().getOrDefault(partition.name(), partition.local());
         }
+
+        Stream<Partition> differing() {
+            return partitions.stream()
+                    .filter(each -> localOffset(each).offset() != each.wanted().offset());
+        }
+
+        boolean isAhead(Partition partition) {
+            return localOffset(partition).offset() > partition.wanted().offset();
+        }
+    }
+
+    /** A group's offset in a following partition that is not being copied. */
+    record Omission(String group, TopicPartition partition, boolean stopped) {
+        String sentence() {
+            return "group '%s' has an offset in %s, which %s"
+                    .formatted(
+                            group,
+                            partition,
+                            stopped
+                                    ? "is stopped: see 'mlog why cluster'"
+                                    : "is not being copied yet");
+        }
     }
 
     GroupRound(
@@ -70,15 +94,15 @@ final class GroupRound {
             SourceBrokers brokers,
             Link link,
             LinkProgress progress,
-            OffsetHistory history,
-            Predicate<String> topics) {
+            OffsetHistory history) {
         this.context = here.context();
         this.link = link;
         this.progress = progress;
         this.history = history;
         this.brokers = brokers;
-        source = new GroupOffsets(brokers, topics.and(name -> linked(name).isPresent()));
-        local = new GroupOffsets(here, topics);
+        seesAllGroups = brokers.groups().areAllListed();
+        source = new GroupOffsets(brokers, name -> linked(name).isPresent());
+        local = new GroupOffsets(here, name -> linked(name).isPresent());
         history.retain(group -> source.find(group).isPresent());
     }
 
@@ -90,8 +114,21 @@ final class GroupRound {
     /** Handles up to {@code count} groups from that name on, and returns the name of the next. */
     Optional<String> copy(String first, int count, Mode mode, Consumer<Result> results) {
         List<Group> groups = source.from(first);
+        copy(groups.subList(0, Math.min(count, groups.size())), mode, results);
+        return groups.stream().skip(count).map(Group::name).findFirst();
+    }
+
+    /** Handles all groups but these. */
+    void copyExcept(Set<String> done, Mode mode, Consumer<Result> results) {
+        copy(
+                source.from("").stream().filter(group -> !done.contains(group.name())).toList(),
+                mode,
+                results);
+    }
+
+    private void copy(List<Group> groups, Mode mode, Consumer<Result> results) {
         inBatches(
-                groups.subList(0, Math.min(count, groups.size())),
+                groups,
                 batch -> {
                     var there = source.read(batch, mode == Mode.COPY_SETTLED);
                     var here = local.read(batch, false);
@@ -101,13 +138,14 @@ final class GroupRound {
                             group -> {
                                 List<Partition> partitions =
                                         partitions(
-                                                group, offsets(there, group), offsets(here, group));
+                                                group,
+                                                GroupOffsets.of(there, group),
+                                                GroupOffsets.of(here, group));
                                 if (!partitions.isEmpty()) {
                                     results.accept(copy(group, partitions, mode));
                                 }
                             });
                 });
-        return groups.stream().skip(count).map(Group::name).findFirst();
     }
 
     private Result copy(Group group, List<Partition> partitions, Mode mode) {
@@ -139,37 +177,41 @@ final class GroupRound {
         return result;
     }
 
-    /** Sets the local offsets on the source. A group that never moved keeps its progress there. */
-    void copyBack() {
-        inBatches(
-                local.from(""),
-                batch -> {
-                    var here = local.read(batch, true);
-                    var there = source.read(batch, false);
-                    forEach(
-                            batch,
-                            group -> {
-                                Map<TopicPartition, Offset> returned =
-                                        new HashMap<>(offsets(here, group));
-                                if (returned.isEmpty()) {
-                                    return;
-                                }
-                                source.requireSameKind(group);
-                                offsets(there, group)
-                                        .forEach((partition, old) -> {
-                                            long offset =
-                                                    returned.getOrDefault(partition, old).offset();
-                                            if (offset == old.offset()
-                                                    || (offset < old.offset()
-                                                            && !hasMoved(group.name()))) {
-                                                returned.remove(partition);
-                                            }
-                                        });
-                                // The source does not know the leader epochs of this cluster.
-                                returned.replaceAll((_, offset) -> offset.withoutEpoch());
-                                source.write(group, returned);
-                            });
-                });
+    /** Says how a group's offsets differ in these partitions, and what to do. */
+    String describe(Result result, List<Partition> partitions) {
+        Partition first = partitions.getFirst();
+        long here = result.localOffset(first).offset();
+        String text =
+                "Group '%s' has offset %d in %s on the source, and %s here%s."
+                        .formatted(
+                                result.group(),
+                                first.source().offset(),
+                                first.name(),
+                                here == OffsetCopy.NONE ? "none" : Long.toString(here),
+                                partitions.size() == 1
+                                        ? ""
+                                        : " (%d partitions differ)".formatted(partitions.size()));
+        if (!result.copy().moved()) {
+            return text;
+        }
+        text += " The group was used in this cluster, so it keeps its local offsets.";
+        return first.promoted() || belongsHere(result, first) || result.hasMembers()
+                ? text
+                : text
+                        + " Only if that was a trial, run mlog group delete %s before the cutover to copy them again."
+                                .formatted(ShellWord.of(result.group()));
+    }
+
+    /** Whether a differing offset is that of an application which has moved to this cluster. */
+    boolean belongsHere(Result result, Partition partition) {
+        if (partition.promoted()) {
+            return result.copy().moved();
+        }
+        boolean afterCutover =
+                context.log().image().links().topicsOf(link.name()).stream()
+                        .anyMatch(topic -> topic.state() != LinkState.FOLLOWING);
+        return result.isAhead(partition)
+                && (result.hasMembers() || (result.copy().moved() && afterCutover));
     }
 
     /** Kafka stores a share partition's start offset only with the first acknowledgement. */
@@ -194,6 +236,45 @@ final class GroupRound {
         return failures;
     }
 
+    /** One for each group with such an offset. */
+    Collection<Omission> omitted() {
+        return omitted.values();
+    }
+
+    /** Sentences about the offsets that this round could not copy, and that no retry will copy. */
+    List<String> missing() {
+        return Stream.of(
+                        seesAllGroups ? Stream.<String>empty() : Stream.of(SourceGroups.HIDDEN),
+                        failures.stream()
+                                .filter(e -> !e.code().retriable())
+                                .map(MlogException::reason),
+                        omitted.values().stream().filter(Omission::stopped).map(Omission::sentence))
+                .flatMap(sentences -> sentences)
+                .limit(MAX_SENTENCES)
+                .toList();
+    }
+
+    boolean seesAllGroups() {
+        return seesAllGroups;
+    }
+
+    GroupOffsets source() {
+        return source;
+    }
+
+    GroupOffsets local() {
+        return local;
+    }
+
+    boolean sourceHas(TopicPartition partition) {
+        return partition.partition() < brokers.partitions(partition.topic());
+    }
+
+    /** The source's high watermark, at a time during this round. */
+    long sourceEnd(TopicPartition partition) {
+        return sourceEnds.computeIfAbsent(partition, brokers::highWatermark);
+    }
+
     private List<Partition> partitions(
             Group group, Map<TopicPartition, Offset> there, Map<TopicPartition, Offset> here) {
         // An outdated high watermark would undo what a later round has copied.
@@ -213,6 +294,16 @@ final class GroupRound {
                                     boolean promoted = topic.state() != LinkState.FOLLOWING;
                                     if (context.log().image().partition(name).isEmpty()
                                             || !(promoted || topic.copies(name.partition()))) {
+                                        if (!promoted) {
+                                            omitted.putIfAbsent(
+                                                    group.name(),
+                                                    new Omission(
+                                                            group.name(),
+                                                            name,
+                                                            topic.stopped()
+                                                                    .containsKey(
+                                                                            name.partition())));
+                                        }
                                         return;
                                     }
                                     long end =
@@ -237,7 +328,7 @@ final class GroupRound {
         return partitions;
     }
 
-    private Optional<LinkedTopic> linked(String topic) {
+    Optional<LinkedTopic> linked(String topic) {
         return inLink(topic).filter(GroupRound::takesOffsets);
     }
 
@@ -271,7 +362,7 @@ final class GroupRound {
                         .isPresent();
     }
 
-    private boolean hasMoved(String group) {
+    boolean hasMoved(String group) {
         return context.log().image().links().movedGroupsOf(link.name()).contains(group);
     }
 
@@ -287,18 +378,20 @@ final class GroupRound {
         }
     }
 
-    private void inBatches(List<Group> groups, Consumer<List<Group>> action) {
-        for (int from = 0; from < groups.size(); from += GROUPS_AT_ONCE) {
+    void inBatches(List<Group> groups, Consumer<List<Group>> action) {
+        for (int from = 0; from < groups.size(); from += GroupOffsets.GROUPS_AT_ONCE) {
             history.copying.lock();
             try {
-                action.accept(groups.subList(from, Math.min(groups.size(), from + GROUPS_AT_ONCE)));
+                action.accept(
+                        groups.subList(
+                                from, Math.min(groups.size(), from + GroupOffsets.GROUPS_AT_ONCE)));
             } finally {
                 history.copying.unlock();
             }
         }
     }
 
-    private void forEach(List<Group> batch, Consumer<Group> action) {
+    void forEach(List<Group> batch, Consumer<Group> action) {
         for (Group group : batch) {
             try {
                 action.accept(group);
@@ -311,10 +404,5 @@ final class GroupRound {
                 failures.add(e);
             }
         }
-    }
-
-    private static Map<TopicPartition, Offset> offsets(
-            Map<String, Supplier<Map<TopicPartition, Offset>>> read, Group group) {
-        return read.getOrDefault(group.name(), Map::of).get();
     }
 }

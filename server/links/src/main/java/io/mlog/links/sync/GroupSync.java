@@ -3,18 +3,15 @@ package io.mlog.links.sync;
 import io.mlog.core.links.OffsetCopy;
 import io.mlog.core.links.OffsetCopy.Partition;
 import io.mlog.core.metadata.image.Link;
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.LinkTask;
 import io.mlog.links.copy.LinkProgress;
 import io.mlog.links.source.Sources;
 import io.mlog.links.sync.GroupRound.Mode;
-import io.mlog.links.sync.GroupRound.Result;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.services.Services;
-import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -25,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Copies the offsets of consumer, streams and share groups, as {@link OffsetCopy} decides. Runs on
@@ -36,7 +33,6 @@ import java.util.stream.Stream;
 public final class GroupSync implements LinkTask {
     private static final int ALL = Integer.MAX_VALUE;
     private static final int GROUPS_PER_COMPARISON = 128;
-    private static final int MAX_NOTES = 20;
 
     /** How long a round is repeated while a coordinator loads or a transaction ends. */
     private static final long PATIENCE_MS = 2_000;
@@ -49,7 +45,7 @@ public final class GroupSync implements LinkTask {
     private final Sources sources;
     private final LinkProgress progress;
     private final Map<String, OffsetHistory> histories = new ConcurrentHashMap<>();
-    private final Map<String, List<String>> blockers = new ConcurrentHashMap<>();
+    private final Map<String, List<String>> missing = new ConcurrentHashMap<>();
 
     /**
      * The comparison of some groups.
@@ -76,95 +72,76 @@ public final class GroupSync implements LinkTask {
         retrying(
                 PATIENCE_MS,
                 () -> {
-                    GroupRound round = round(link, _ -> true);
+                    GroupRound round = round(link);
                     round.copy("", ALL, Mode.COPY, _ -> {});
-                    blockers.put(
-                            link.name(),
-                            round.failures().stream()
-                                    .filter(e -> !e.code().retriable())
-                                    .limit(MAX_NOTES)
-                                    .map(e ->
-                                            "Offsets cannot be copied, because %s."
-                                                    .formatted(e.reason()))
-                                    .toList());
-                    requireComplete(round.failures());
+                    missing.put(link.name(), round.missing());
+                    requireComplete(round.failures(), "were not copied");
+                    if (!round.seesAllGroups()) {
+                        throw new MlogException(ErrorCode.POLICY_VIOLATION, SourceGroups.HIDDEN);
+                    }
                     return true;
                 });
     }
 
-    /** Why {@link #copyFinal} would fail, according to the last round. Does not block. */
-    public List<String> blockers(Link link) {
-        return blockers.getOrDefault(link.name(), List.of());
+    /** Sentences about the offsets that a cutover could not copy, mostly from the last round. */
+    public List<String> missing(Link link) {
+        List<String> last = missing.get(link.name());
+        return last != null
+                ? last
+                : finalOffsets(link, List.of(), Mode.OBSERVE).advance().missing();
     }
 
-    /**
-     * Copies every offset in these topics, whose records must be complete here.
-     *
-     * @return sentences about the groups that do not continue at the source's offsets
-     */
-    public List<String> copyFinal(Link link, Collection<String> topics) {
-        return finalRound(link, topics, Mode.COPY_SETTLED);
+    /** Copies the offsets while the source still accepts writes to the topics of a cutover. */
+    public FinalOffsets beforeFence(Link link, Collection<String> topics) {
+        return finalOffsets(link, topics, Mode.COPY);
     }
 
-    /**
-     * The sentences that {@link #copyFinal} would return, and the missing group configs. Commits no
-     * offset.
-     */
-    public List<String> warnings(Link link, Collection<String> topics) {
-        List<String> warnings = new ArrayList<>();
+    /** Copies the offsets once the records of these topics are complete here. */
+    public FinalOffsets afterFence(Link link, Collection<String> topics) {
+        return finalOffsets(link, topics, Mode.COPY_SETTLED);
+    }
+
+    /** Adds what a cutover of these topics would report about groups. Commits no offset. */
+    public void plan(
+            Link link,
+            Collection<String> topics,
+            Consumer<String> lacking,
+            Consumer<String> warnings) {
+        FinalOffsets offsets = finalOffsets(link, topics, Mode.OBSERVE);
         try {
-            warnings.addAll(finalRound(link, topics, Mode.OBSERVE));
+            retrying(PATIENCE_MS, offsets::advance).missing().forEach(lacking);
         } catch (MlogException e) {
-            warnings.add("the groups were not checked: " + e.reason());
+            warnings.accept("the groups were not checked: " + e.reason());
         }
-        warnings.addAll(new GroupConfigs(sources.of(link), context.log().image()).warnings());
-        return warnings;
+        offsets.notes(link.name()).forEach(warnings);
+        new GroupConfigs(sources.of(link), context.log().image()).warnings().forEach(warnings);
     }
 
-    private List<String> finalRound(Link link, Collection<String> topics, Mode mode) {
-        Set<String> selected = Set.copyOf(topics);
-        return retrying(
-                PATIENCE_MS,
-                () -> {
-                    List<String> notes = new ArrayList<>();
-                    GroupRound round =
-                            round(link, topic -> selected.contains(topic) || isWritable(topic));
-                    round.copy(
-                            "",
-                            ALL,
-                            mode,
-                            result -> {
-                                List<Partition> kept =
-                                        differing(result)
-                                                .filter(each ->
-                                                        selected.contains(each.name().topic()))
-                                                .toList();
-                                if (result.copy().moved()
-                                        && !kept.isEmpty()
-                                        && notes.size() <= MAX_NOTES) {
-                                    notes.add(
-                                            notes.size() == MAX_NOTES
-                                                    ? "More groups keep their local offsets: mlog link verify %s lists them."
-                                                            .formatted(link.name())
-                                                    : describe(result, kept));
-                                }
-                            });
-                    requireComplete(round.failures());
-                    round.unstartedShareGroups().limit(MAX_NOTES).forEach(notes::add);
-                    return notes;
-                });
+    private FinalOffsets finalOffsets(Link link, Collection<String> topics, Mode mode) {
+        return new FinalOffsets(() -> round(link), topics, mode);
     }
 
-    /** Sets the local offsets in these topics on the source, which must have all their records. */
+    /** Throws if {@link #copyBack} would fail now. Sets no offset. */
+    public void checkCopyBack(Link link, Collection<String> topics) {
+        returning(link, topics, offsets -> offsets.check(new SourceGroups(sources.of(link))));
+    }
+
+    /** Sets the local offsets on the source, which must have all records of these topics. */
     public void copyBack(Link link, Collection<String> topics) {
+        // Groups that keep running here may never be without an open transaction all at once.
+        Set<String> done = new HashSet<>();
+        returning(link, topics, offsets -> offsets.copy(done));
+    }
+
+    private void returning(Link link, Collection<String> topics, Consumer<ReturningOffsets> pass) {
         retrying(
                 PATIENCE_MS,
                 () -> {
                     // A group may have moved since the last round.
-                    round(link, _ -> true).copy("", ALL, Mode.OBSERVE, _ -> {});
-                    GroupRound round = round(link, Set.copyOf(topics)::contains);
-                    round.copyBack();
-                    requireComplete(round.failures());
+                    round(link).copy("", ALL, Mode.OBSERVE, _ -> {});
+                    GroupRound round = round(link);
+                    pass.accept(new ReturningOffsets(round, link, Set.copyOf(topics)));
+                    requireComplete(round.failures(), "cannot be returned");
                     return true;
                 });
     }
@@ -199,7 +176,7 @@ public final class GroupSync implements LinkTask {
                     List<String> differences = new ArrayList<>();
                     List<String> notes = new ArrayList<>();
                     Set<String> compared = new HashSet<>();
-                    GroupRound round = round(link, _ -> true);
+                    GroupRound round = round(link);
                     Optional<String> next =
                             round.copy(
                                     first,
@@ -212,27 +189,34 @@ public final class GroupSync implements LinkTask {
                                             compared.add(result.group());
                                         }
                                         List<Partition> differing =
-                                                differing(result)
+                                                result.differing()
                                                         .filter(each ->
                                                                 topics.test(each.name().topic()))
                                                         .toList();
                                         List<Partition> unexpected =
                                                 differing.stream()
-                                                        .filter(each -> !isExpected(result, each))
+                                                        .filter(each ->
+                                                                !round.belongsHere(result, each))
                                                         .toList();
                                         if (!unexpected.isEmpty()) {
-                                            differences.add(describe(result, unexpected));
+                                            differences.add(round.describe(result, unexpected));
                                         } else if (!differing.isEmpty()) {
-                                            notes.add(describe(result, differing));
+                                            notes.add(round.describe(result, differing));
                                         }
                                     });
                     requireComplete(
-                            round.failures().stream().filter(e -> e.code().retriable()).toList());
+                            round.failures().stream().filter(e -> e.code().retriable()).toList(),
+                            "were not copied");
                     round.failures()
                             .forEach(e ->
                                     differences.add(
                                             "Offsets cannot be compared, because %s."
                                                     .formatted(e.reason())));
+                    if (first.isEmpty() && !round.seesAllGroups()) {
+                        differences.add(
+                                "Offsets cannot be compared, because %s."
+                                        .formatted(SourceGroups.HIDDEN));
+                    }
                     round.unstartedShareGroups().forEach(notes::add);
                     return new Comparison(compared.size(), differences, notes, next);
                 });
@@ -241,7 +225,7 @@ public final class GroupSync implements LinkTask {
     /** Releases the state of the links that this broker no longer synchronizes. Does not block. */
     public void prune() {
         Set<String> links = context.log().image().links().byName().keySet();
-        blockers.keySet().retainAll(links);
+        missing.keySet().retainAll(links);
         histories.forEach((link, history) -> {
             if ((!links.contains(link) || history.term != term())
                     && histories.remove(link, history)) {
@@ -250,48 +234,12 @@ public final class GroupSync implements LinkTask {
         });
     }
 
-    private static Stream<Partition> differing(Result result) {
-        return result.partitions().stream()
-                .filter(each -> result.localOffset(each).offset() != each.wanted().offset());
-    }
-
-    private static boolean isExpected(Result result, Partition partition) {
-        return partition.promoted()
-                ? result.copy().moved()
-                : result.hasMembers() && partition.local().offset() > partition.wanted().offset();
-    }
-
-    private static String describe(Result result, List<Partition> partitions) {
-        Partition first = partitions.getFirst();
-        long here = result.localOffset(first).offset();
-        return "Group '%s' has offset %d in %s on the source, and %s here%s.%s"
-                .formatted(
-                        result.group(),
-                        first.source().offset(),
-                        first.name(),
-                        here == OffsetCopy.NONE ? "none" : Long.toString(here),
-                        partitions.size() == 1
-                                ? ""
-                                : " (%d partitions differ)".formatted(partitions.size()),
-                        !result.copy().moved()
-                                ? ""
-                                : " The group was used in this cluster, so it keeps its local offsets."
-                                        + (first.promoted() || result.hasMembers()
-                                                ? ""
-                                                : " To copy them again, run mlog group delete %s before the cutover."
-                                                        .formatted(ShellWord.of(result.group()))));
-    }
-
     private long term() {
         return context.quorum().quorumLeadership().term();
     }
 
-    private boolean isWritable(String topic) {
-        MetadataImage image = context.log().image();
-        return image.topic(topic).filter(found -> image.links().isWritable(found.id())).isPresent();
-    }
+    private GroupRound round(Link link) {
 
-    private GroupRound round(Link link, Predicate<String> topics) {
         prune();
         return new GroupRound(
                 local,
@@ -299,17 +247,17 @@ public final class GroupSync implements LinkTask {
                 link,
                 progress,
                 histories.computeIfAbsent(
-                        link.name(), _ -> new OffsetHistory(context.memory(), term())),
-                topics);
+                        link.name(), _ -> new OffsetHistory(context.memory(), term())));
     }
 
-    private static void requireComplete(List<MlogException> failures) {
+    private static void requireComplete(List<MlogException> failures, String outcome) {
         if (!failures.isEmpty()) {
             MlogException first = failures.getFirst();
             throw new MlogException(
                     first.code(),
-                    "the offsets of %s were not copied: %s"
-                            .formatted(Plural.of(failures.size(), "group"), first.reason()));
+                    "the offsets of %s %s: %s"
+                            .formatted(
+                                    Plural.of(failures.size(), "group"), outcome, first.reason()));
         }
     }
 

@@ -32,6 +32,8 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 public interface Leaders {
     int FETCH_BYTES = 1 << 20;
 
+    int MIN_FETCH_BYTES = 16 << 10;
+
     /** A leader may have to download the records from its remote store. */
     int FETCH_WAIT_MS = 500;
 
@@ -42,19 +44,53 @@ public interface Leaders {
     <R extends AbstractResponse> R send(
             TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type);
 
-    /** Fetches once. The last batch may be incomplete. The records stay taken from {@code room}. */
+    /** The same for a fetch request. The response stays taken from {@code room}. */
+    default FetchResponse sendFetch(
+            TopicPartition partition, AbstractRequest.Builder<?> request, Room room) {
+        FetchResponse response = send(partition, request, FetchResponse.class);
+        response.data().responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(each -> room.take(FetchResponse.recordsSize(each)));
+        return response;
+    }
+
+    /**
+     * Fetches the records at an offset, with smaller requests if a slow remote store returns none.
+     * The last batch may be incomplete. The records stay taken from {@code room}.
+     */
     default PartitionData fetch(
             TopicPartition partition, long offset, IsolationLevel isolation, Room room) {
+        for (int maxBytes = FETCH_BYTES; ; maxBytes /= 4) {
+            PartitionData fetched = fetch(partition, offset, isolation, maxBytes, room);
+            long end =
+                    isolation == IsolationLevel.READ_COMMITTED
+                            ? fetched.lastStableOffset()
+                            : fetched.highWatermark();
+            if (FetchResponse.recordsSize(fetched) > 0
+                    || offset >= end
+                    || maxBytes <= MIN_FETCH_BYTES) {
+                return fetched;
+            }
+        }
+    }
+
+    private PartitionData fetch(
+            TopicPartition partition,
+            long offset,
+            IsolationLevel isolation,
+            int maxBytes,
+            Room room) {
+
         FetchPartition wanted =
                 new FetchPartition()
                         .setPartition(partition.partition())
                         .setFetchOffset(offset)
-                        .setPartitionMaxBytes(FETCH_BYTES);
+                        .setPartitionMaxBytes(maxBytes);
         FetchRequestData data =
                 new FetchRequestData()
                         .setMaxWaitMs(FETCH_WAIT_MS)
                         .setMinBytes(1)
-                        .setMaxBytes(FETCH_BYTES)
+                        .setMaxBytes(maxBytes)
                         .setIsolationLevel(isolation.id())
                         .setTopics(
                                 List.of(
@@ -68,7 +104,7 @@ public interface Leaders {
                         return new FetchRequest(data, version);
                     }
                 };
-        FetchResponseData response = send(partition, request, FetchResponse.class).data();
+        FetchResponseData response = sendFetch(partition, request, room).data();
         check(partition, response.errorCode());
         // A throttled response has no partitions.
         PartitionData fetched =
@@ -77,7 +113,7 @@ public interface Leaders {
                         .findFirst()
                         .orElseGet(PartitionData::new);
         check(partition, fetched.errorCode());
-        room.take(FetchResponse.recordsSize(fetched));
+
         return fetched;
     }
 

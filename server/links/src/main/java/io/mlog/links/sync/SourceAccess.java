@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -127,10 +126,8 @@ final class SourceAccess {
             source.checkClusterId();
             return Optional.of(value);
         } catch (MlogException e) {
-            if (Stream.of(e.getSuppressed())
-                    .anyMatch(cause ->
-                            cause instanceof SecurityDisabledException
-                                    || cause instanceof UnsupportedVersionException)) {
+            if (Source.isCausedBy(e, SecurityDisabledException.class)
+                    || Source.isCausedBy(e, UnsupportedVersionException.class)) {
                 return Optional.empty();
             }
             throw e;

@@ -6,6 +6,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.Room;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
@@ -34,6 +36,10 @@ public final class SourceBrokers implements Leaders, Coordinators {
     public SourceBrokers(Source source) {
         this.source = source;
         this.cluster = source.allMetadata().buildCluster();
+    }
+
+    SourceGroups groups() {
+        return new SourceGroups(source);
     }
 
     public Set<String> topics() {
@@ -99,11 +105,21 @@ public final class SourceBrokers implements Leaders, Coordinators {
     @Override
     public <R extends AbstractResponse> R send(
             TopicPartition partition, AbstractRequest.Builder<?> request, Class<R> type) {
-        Node leader =
+        return source.send(leaderOf(partition), request, type);
+    }
+
+    @Override
+    public FetchResponse sendFetch(
+            TopicPartition partition, AbstractRequest.Builder<?> request, Room room) {
+        return source.fetch(leaderOf(partition), request, room);
+    }
+
+    private Node leaderOf(TopicPartition partition) {
+        return online(
                 cluster.leaderFor(
                         new org.apache.kafka.common.TopicPartition(
-                                partition.topic(), partition.partition()));
-        return source.send(online(leader, "the leader of " + partition), request, type);
+                                partition.topic(), partition.partition())),
+                "the leader of " + partition);
     }
 
     private static Node online(@Nullable Node node, String role) {

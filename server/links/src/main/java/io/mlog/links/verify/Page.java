@@ -3,6 +3,7 @@ package io.mlog.links.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.links.copy.LegacyBatches;
+import io.mlog.links.sync.KeyHash;
 import io.mlog.links.sync.Leaders;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
@@ -38,16 +39,14 @@ final class Page {
     /** A batch with more records is decompressed several times, to bound the memory. */
     private static final int RECORDS_AT_ONCE = 16_384;
 
-    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
-
     private final ByteBuffer bytes;
     private final Room room;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private final boolean stable;
+    private final boolean returned;
     private final BitSet abortedPositions = new BitSet();
     private int at;
     private long unread;
-    private long emptyEnd = -1;
 
     /** A record outside of a transaction counts as committed. */
     enum Outcome {
@@ -56,21 +55,36 @@ final class Page {
         UNKNOWN
     }
 
-    /** A marker is not {@code keyed}. */
+    /**
+     * A marker is not {@code keyed}.
+     *
+     * @param createTimeMs negative if the cluster has set the timestamp
+     */
     record Entry(
             long offset,
             long checksum,
+            long createTimeMs,
             boolean marker,
             boolean keyed,
             long keyHash,
             boolean tombstone,
-            Outcome outcome) {}
+            Outcome outcome) {
+        boolean matches(Entry other) {
+            return checksum == other.checksum
+                    && marker == other.marker
+                    && (createTimeMs == other.createTimeMs
+                            || Math.min(createTimeMs, other.createTimeMs) < 0);
+        }
+    }
 
     /**
      * @param isolation of the fetch; only READ_COMMITTED reveals the outcome of transactions
+     * @param returned whether a rollback has written these offsets to the source. It returns only
+     *     committed records, with other producer IDs and other {@code LogAppendTime} timestamps.
      * @param room is released after each batch
      */
-    Page(PartitionData fetched, IsolationLevel isolation, long from, Room room) {
+    Page(PartitionData fetched, IsolationLevel isolation, long from, boolean returned, Room room) {
+        this.returned = returned;
         this.bytes = ((MemoryRecords) FetchResponse.recordsOrFail(fetched)).buffer().slice();
         this.stable = isolation == IsolationLevel.READ_COMMITTED;
         this.unread = from;
@@ -100,13 +114,9 @@ final class Page {
         }
     }
 
-    void endIfEmptyAt(long offset) {
-        emptyEnd = offset;
-    }
-
     /** The offset after the last complete batch; -1 if the page covers no offsets. */
     long endOffset() {
-        long end = bytes.hasRemaining() ? -1 : emptyEnd;
+        long end = -1;
         for (int each = 0;
                 Leaders.hasBatch(bytes, each);
                 each += BatchHeader.sizeBytes(bytes, each)) {
@@ -158,6 +168,9 @@ final class Page {
 
     /** Returns whether the batch was read to its end. */
     private boolean read(ByteBuffer batch) {
+        if (returned && (BatchHeader.control(batch, 0) || outcome(batch) == Outcome.ABORTED)) {
+            return true;
+        }
         try (RecordReader records =
                 RecordReader.open(batch, 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
             records.skipTo(unread);
@@ -167,9 +180,10 @@ final class Page {
                         new Entry(
                                 record.offset(),
                                 checksum(batch, record),
+                                BatchHeader.logAppendTime(batch, 0) ? -1 : record.timestampMs(),
                                 BatchHeader.control(batch, 0),
                                 record.key() != null && !BatchHeader.control(batch, 0),
-                                hash(record.key()),
+                                KeyHash.of(record.key()),
                                 record.value() == null,
                                 outcome(batch)));
                 unread = record.offset() + 1;
@@ -188,24 +202,17 @@ final class Page {
         return abortedPositions.get(at) ? Outcome.ABORTED : Outcome.COMMITTED;
     }
 
-    /** A checksum of 32 bits would be equal for many keys of a large partition. */
-    private static long hash(@Nullable ByteBuffer key) {
-        long hash = GOLDEN_RATIO;
-        for (int i = 0; key != null && i < key.remaining(); i++) {
-            hash = (hash + key.get(key.position() + i)) * GOLDEN_RATIO;
-            hash ^= hash >>> 29;
-        }
-        return hash;
-    }
-
-    private static long checksum(ByteBuffer batch, LogRecord record) {
+    private long checksum(ByteBuffer batch, LogRecord record) {
         CRC32C crc = new CRC32C();
-        add(crc, record.timestampMs());
-        add(
-                crc,
-                BatchHeader.transactional(batch, 0)
-                        ? BatchHeader.producerId(batch, 0)
-                        : BatchHeader.NO_PRODUCER_ID);
+        if (!returned) {
+            add(crc, record.timestampMs());
+            add(
+                    crc,
+                    BatchHeader.transactional(batch, 0)
+                            ? BatchHeader.producerId(batch, 0)
+                            : BatchHeader.NO_PRODUCER_ID);
+        }
+
         add(crc, record.key());
         add(crc, record.value());
         for (RecordHeader header : record.headers()) {

@@ -26,7 +26,7 @@ record PageComparison(long records, long compacted, Optional<String> difference)
             int count = first.marker() ? 0 : 1;
             if (there == here) {
                 Page.Entry second = local.take();
-                if (first.checksum() == second.checksum() && first.marker() == second.marker()) {
+                if (first.matches(second)) {
                     unmatched.replaceBy(first.outcome() == Page.Outcome.UNKNOWN ? second : first);
                     records += count;
                 } else {

@@ -4,6 +4,7 @@ import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 
 import io.mlog.links.sync.Leaders;
+import io.mlog.links.sync.PartOfRoom;
 import io.mlog.links.verify.Cursor.Pass;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -20,7 +21,9 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * Compares one partition with the source, one fetch at a time. Blocks.
  *
  * @param cutoverOffset empty while the partition follows the source
- * @param sourceIsRetired whether a record after the cutover offset on the source is a difference
+ * @param returned whether a rollback has begun, so that the source should have the committed
+ *     records since the cutover. Otherwise a record after the cutover offset on the source is a
+ *     difference.
  */
 record PartitionComparison(
         TopicPartition partition,
@@ -30,8 +33,7 @@ record PartitionComparison(
         boolean compacts,
         UnmatchedRecords unmatched,
         OptionalLong cutoverOffset,
-        boolean sourceIsRetired,
-        boolean sourceIsKafka) {
+        boolean returned) {
     private static final long MEMORY_WAIT_MS = 2_000;
     private static final PageComparison NOTHING = new PageComparison(0, 0, Optional.empty());
 
@@ -41,8 +43,8 @@ record PartitionComparison(
      * @throws MlogException if a cluster cannot be read
      */
     PageComparison next(Cursor cursor) throws BehindException {
-        try (WorkMemory pages = new WorkMemory(memory, MEMORY_WAIT_MS);
-                WorkMemory work = new WorkMemory(memory, MEMORY_WAIT_MS)) {
+        try (WorkMemory pages = new WorkMemory(memory, MEMORY_WAIT_MS)) {
+            Room work = new PartOfRoom(pages);
             PageComparison result =
                     switch (cursor.pass) {
                         case COMPARE -> compare(cursor, pages, work);
@@ -50,7 +52,9 @@ record PartitionComparison(
                         case SOURCE_AGAIN, LOCAL_AGAIN -> readAgain(cursor, pages, work);
                         case DONE -> NOTHING;
                     };
-            if (cursor.pass == Pass.COMPARE && cursor.offset >= cursor.end) {
+            if (cursor.pass == Pass.COMPARE
+                    && cursor.end != Cursor.UNKNOWN
+                    && cursor.offset >= cursor.end) {
                 cursor.begin(Pass.SOURCE_TAIL, tailOffset(cursor));
             }
             if (cursor.pass != Pass.COMPARE && unmatched.isEmpty()) {
@@ -62,16 +66,28 @@ record PartitionComparison(
 
     private PageComparison compare(Cursor cursor, Room pages, Room work) throws BehindException {
         // Each local offset is read first, because it can only trail the source's.
-        long localEnd = cutoverOffset.orElseGet(() -> local.highWatermark(partition));
+        long localEnd =
+                returned
+                        ? local.lastStableOffset(partition)
+                        : cutoverOffset.orElseGet(() -> local.highWatermark(partition));
         if (cursor.end == Cursor.UNKNOWN) {
             long sourceEnd = source.highWatermark(partition);
+            if (sourceEnd < localEnd && returned) {
+                return new PageComparison(
+                        0,
+                        0,
+                        Optional.of(
+                                "the source ends at offset %d, so the rollback has not returned offsets %d to %d"
+                                        .formatted(sourceEnd, sourceEnd, localEnd - 1)));
+            }
             if (sourceEnd < localEnd) {
                 throw new BehindException(
                         "the source ends at offset %d, but this cluster has copied up to %d"
                                 .formatted(sourceEnd, localEnd));
             }
-            cursor.end = cutoverOffset.isPresent() && !sourceIsRetired ? localEnd : sourceEnd;
+            cursor.end = returned ? localEnd : sourceEnd;
         }
+
         cursor.copied = localEnd >= cursor.end;
         long localStart = local.logStartOffset(partition);
         long sourceStart = source.logStartOffset(partition);
@@ -94,13 +110,16 @@ record PartitionComparison(
         boolean counted = from < cursor.counted;
         Page there = fetch(source, from, pages, work);
         long to = Math.min(counted ? cursor.counted : cursor.end, there.endOffset());
+        if (returned && !isReturned(from)) {
+            to = Math.min(to, cutoverOffset.orElseThrow());
+        }
         PageComparison result;
         if (from >= localEnd) {
             result = lateWrite(there);
         } else {
             Page here =
                     from < localStart
-                            ? new Page(new PartitionData(), READ_UNCOMMITTED, from, work)
+                            ? new Page(new PartitionData(), READ_UNCOMMITTED, from, false, work)
                             : fetch(local, from, pages, work);
             to = Math.min(to, Math.min(localEnd, Math.max(localStart, here.endOffset())));
             result = PageComparison.of(there, here, to, compacts, unmatched);
@@ -131,7 +150,11 @@ record PartitionComparison(
     }
 
     private long tailOffset(Cursor cursor) {
-        return cutoverOffset.orElse(cursor.end);
+        return returned ? cursor.end : cutoverOffset.orElse(cursor.end);
+    }
+
+    private boolean isReturned(long offset) {
+        return returned && offset >= cutoverOffset.orElseThrow();
     }
 
     private PageComparison readAgain(Cursor cursor, Room pages, Room work) {
@@ -179,18 +202,12 @@ record PartitionComparison(
 
     private Page fetch(Leaders cluster, long offset, Room pages, Room work) {
         IsolationLevel isolation =
-                compacts && offset < cluster.lastStableOffset(partition)
+                isReturned(offset) || (compacts && offset < cluster.lastStableOffset(partition))
                         ? READ_COMMITTED
                         : READ_UNCOMMITTED;
         PartitionData fetched = cluster.fetch(partition, offset, isolation, pages);
-        Page page = new Page(fetched, isolation, offset, work);
-        if (compacts && sourceIsKafka && cluster.equals(source)) {
-            // Kafka returns nothing if compaction has removed the last batches of a log.
-            page.endIfEmptyAt(
-                    isolation == READ_COMMITTED
-                            ? fetched.lastStableOffset()
-                            : fetched.highWatermark());
-        }
+        Page page = new Page(fetched, isolation, offset, isReturned(offset), work);
+
         if (page.endOffset() <= offset) {
             throw new MlogException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,

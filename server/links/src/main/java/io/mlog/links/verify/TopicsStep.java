@@ -81,7 +81,7 @@ final class TopicsStep {
                         .map(TopicImage::name);
         Stream<String> expected =
                 source.topics().stream()
-                        .filter(new TopicFilter(link.include(), link.exclude()))
+                        .filter(TopicFilter.of(link))
                         .filter(name ->
                                 !SourceTopic.isInternal(name)
                                         && !image.links()
@@ -133,12 +133,12 @@ final class TopicsStep {
                     "Topic %s exists on the source, but the link has not copied it."
                             .formatted(name));
         } else if (linked.failedOver()) {
-            notes.add(
-                    "Topic %s was not compared, because the clusters diverged at its failover."
+            differences.add(
+                    "Topic %s cannot be compared, because the clusters diverged at its failover."
                             .formatted(name));
         } else if (!source.topicId(name).equals(topic.id())) {
             boolean recreated = source.topics().contains(name);
-            (recreated || linked.state() == LinkState.FOLLOWING ? differences : notes)
+            (recreated || linked.state() != LinkState.PROMOTED ? differences : notes)
                     .add(
                             "Topic %s %s."
                                     .formatted(
@@ -148,11 +148,13 @@ final class TopicsStep {
                                                     : "does not exist on the source, or is hidden from the link's user"));
         } else if (cursor.partition < source.partitions(name)) {
             return advance(topic, linked, new TopicPartition(name, cursor.partition));
-        } else if (linked.state() == LinkState.FENCED) {
-            notes.add(
-                    "Topic %s was compared only up to its cutover, not with the records of its rollback."
+        } else if (linked.state() == LinkState.FENCED
+                && cursor.partition < topic.partitions().size()) {
+            differences.add(
+                    "The rollback has not added all partitions of topic %s to the source."
                             .formatted(name));
         }
+
         moveTo(name + " ", 0); // A space sorts before every character of a topic name.
         return true;
     }
@@ -179,8 +181,7 @@ final class TopicsStep {
                                             ? OptionalLong.empty()
                                             : OptionalLong.of(
                                                     linked.cutoverOffset(partition.partition())),
-                                    linked.state() == LinkState.PROMOTED,
-                                    !link.sourceIsMlog())
+                                    linked.state() == LinkState.FENCED)
                             .next(cursor);
             records += page.records();
             compacted += page.compacted();

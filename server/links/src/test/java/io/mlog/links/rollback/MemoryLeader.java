@@ -32,6 +32,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader of one partition, which checks sequences and epochs as Kafka does and returns three
@@ -45,6 +46,9 @@ final class MemoryLeader implements Leaders {
 
     /** The markers of the last request that a fault has kept from being appended. */
     final Queue<MarkerBatch> delayed = new ArrayDeque<>();
+
+    /** Of the records that are written next. */
+    @Nullable String key;
 
     long start;
     long end;
@@ -74,7 +78,7 @@ final class MemoryLeader implements Leaders {
         for (String value : values) {
             builder.append(
                     1000 + end + builder.count(),
-                    null,
+                    key == null ? null : UTF_8.encode(key),
                     UTF_8.encode(value),
                     List.of(new RecordHeader("h", null)));
         }

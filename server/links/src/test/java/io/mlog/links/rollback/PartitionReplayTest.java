@@ -11,8 +11,10 @@ import io.mlog.records.MarkerBatch;
 import io.mlog.records.Room;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionReplayTest {
@@ -21,6 +23,7 @@ class PartitionReplayTest {
 
     private final MemoryLeader local = new MemoryLeader();
     private MemoryLeader kafka = kafkaAtTheCutover();
+    private boolean compacted;
 
     PartitionReplayTest() {
         local.write("old");
@@ -117,11 +120,35 @@ class PartitionReplayTest {
         assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 1 of t-0");
     }
 
+    /** An earlier leader had compacted the record, or a marker has taken its offset by mistake. */
+    @ParameterizedTest
+    @CsvSource({"true, k, true", "true, other, false", "false, k, false"})
+    void aFillerMayStandOnlyForARecordThatALaterOneReplaces(
+            boolean compacts, String laterKey, boolean accepted) {
+        attempt(replay());
+        compacted = compacts;
+        local.key = "k";
+        local.write("replaced");
+        local.key = "between";
+        Stream.of("1", "2", "3", "4").forEach(local::write);
+        local.key = laterKey;
+        local.write("later");
+        kafka.marker(ReplayWriter.producerIdAt(17), false);
+
+        if (accepted) {
+            attempt(replay());
+            assertThat(kafka.records()).endsWith("22=later").doesNotContain("17=replaced");
+        } else {
+            assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 17 of t-0");
+            assertThat(kafka.end).isEqualTo(18);
+        }
+    }
+
     @Test
     void theRecordsOfAnotherClustersRollbackAreAConflict() {
         MemoryLeader clone = new MemoryLeader();
         clone.write("old", "a", "other");
-        new PartitionReplay(clone, new TopicPartition("t", 0), 1, new Fillers(1), () -> {})
+        new PartitionReplay(clone, new TopicPartition("t", 0), 1, false, new Fillers(1), () -> {})
                 .write(kafka, 3, 1000, Room.UNSHARED);
         assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 2 of t-0");
     }
@@ -209,7 +236,7 @@ class PartitionReplayTest {
 
     private PartitionReplay replay(int stride) {
         return new PartitionReplay(
-                local, new TopicPartition("t", 0), 1, new Fillers(stride), () -> {});
+                local, new TopicPartition("t", 0), 1, compacted, new Fillers(stride), () -> {});
     }
 
     /** A batch has room for two records. */

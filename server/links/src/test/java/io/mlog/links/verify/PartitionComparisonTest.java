@@ -41,6 +41,7 @@ class PartitionComparisonTest {
     private BiConsumer<Cursor, UnmatchedRecords> afterFetch = (_, _) -> {};
     private long undecided;
     private boolean compacts;
+    private boolean returned;
     private OptionalLong cutover = OptionalLong.empty();
 
     @Test
@@ -90,7 +91,7 @@ class PartitionComparisonTest {
         "a a- z, . . z,",
         ". . z, a a- z,",
         ". a- z, a . z, this cluster has the record at offset 0",
-        "z . ., z a a-,",
+        "z . . y, z a a- y,",
         "_ z, . z,",
         "a! # z, . . z,",
         "a! # b+ # z, . . . # z, the source has the record at offset 2",
@@ -211,6 +212,35 @@ class PartitionComparisonTest {
                 .contains("offset 2 was written to the source after the cutover");
     }
 
+    @Test
+    void anEmptyResponseIsNoEvidenceOfCompaction() {
+        compacts = true;
+        source.write(0, "z . .");
+        local.write(0, "z a a-");
+
+        assertThatThrownBy(this::compare).hasMessageContaining("returns no records at offset 1");
+    }
+
+    /** The cutover is at offset 1. A rollback writes markers in place of everything uncommitted. */
+    @ParameterizedTest
+    @CsvSource({
+        "z a # # # b, z a+ # c! # b,",
+        "z a # # # b later, z a+ # c! # b,",
+        "z a # c # b, z a+ # c! # b, only the source has the record at offset 3",
+        "z # # # # b, z a+ # c! # b, only this cluster has the record at offset 1",
+        "z x # # # b, z a+ # c! # b, the clusters have different records at offset 1",
+        "z a #, z a+ # c! # b, 'the source ends at offset 3, so the rollback has not returned offsets 3 to 5'"
+    })
+    void afterARollbackTheSourceMustHaveTheCommittedRecords(
+            String there, String here, @Nullable String difference) throws Exception {
+        cutover = OptionalLong.of(1);
+        returned = true;
+        source.write(0, there);
+        local.write(0, here);
+
+        assertThat(compare().difference()).isEqualTo(Optional.ofNullable(difference));
+    }
+
     private PageComparison compare() throws Exception {
         var unmatched = new UnmatchedRecords(memory);
         var comparison =
@@ -222,8 +252,7 @@ class PartitionComparisonTest {
                         compacts,
                         unmatched,
                         cutover,
-                        true,
-                        true);
+                        returned);
         Cursor cursor = new Cursor();
         PageComparison sum = new PageComparison(0, 0, Optional.empty());
         do {

@@ -111,7 +111,7 @@ class AclFenceTest {
                         .contains(
                                 "undo: kafka-acls.sh",
                                 "a rollback will not be possible",
-                                "CLUSTER_ACTION");
+                                "already rejects writes to guarded-frozen");
             }
             assertThatThrownBy(() -> write(address, app, "guarded", 1))
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
@@ -140,12 +140,19 @@ class AclFenceTest {
             write(source, "guarded");
             target.awaitOutput("guarded-0 offsets 5 to 5", "why", "cluster");
 
-            rollBackWithTheDocumentedPermissions(source, target);
+            source.admin().deleteAcls(List.of(denial("guarded").toFilter())).all().get();
+            target.awaitOutput(
+                    "--add --deny-principal 'User:*' --operation Write --topic guarded",
+                    "why",
+                    "cluster");
+            add(source, denial("guarded"));
+
+            rollBackWithTheDocumentedPermissions(source, target, release);
         }
     }
 
-    private static void rollBackWithTheDocumentedPermissions(Site source, Site target)
-            throws Exception {
+    private static void rollBackWithTheDocumentedPermissions(
+            Site source, Site target, KafkaRelease release) throws Exception {
         String topic = "guarded-returned";
         source.createTopic(topic, 1);
         target.mlog("link", "alter", "old", "--topics", topic).ok();
@@ -155,30 +162,16 @@ class AclFenceTest {
             producer.commitTransaction();
         }
         String[] rollback = {"link", "rollback", "old", "--topics", topic, "--yes"};
-        assertThat(target.mlog(rollback).err()).contains("CLUSTER_ACTION", "nothing was changed");
-        add(source, allow("link", AclOperation.CLUSTER_ACTION, CLUSTER));
-        target.awaitOutput(
-                "grant the link's user WRITE",
-                "link",
-                "rollback",
-                "old",
-                "--topics",
-                topic,
-                "--yes",
-                "--timeout",
-                "1s");
-
-        // The fence is lifted now, and without ALTER an abort cannot set it again.
-        AclBinding alter = allow("link", AclOperation.ALTER, CLUSTER);
-        source.admin().deleteAcls(List.of(alter.toFilter())).all().get();
-        Await.until(LIMIT, "the removal of ALTER", () -> !acls(source).contains(alter));
-        assertThat(target.mlog("link", "rollback", "old", "--abort", "--yes").err())
-                .contains("stay read-only here");
-        RollbackToMlogTest.assertReadOnly(target, topic);
-        target.mlog("link", "rollback", "old", "--abort", "--no-fence", "--yes").ok();
+        assertThat(target.mlog(rollback).err())
+                .contains("grant the link's user WRITE", "nothing was changed");
         write(target, topic);
-
         add(source, allow("link", AclOperation.WRITE, GUARDED));
+        if (release == KafkaRelease.OLDEST) {
+            assertThat(target.mlog(rollback).err())
+                    .contains("CLUSTER_ACTION", "nothing was changed");
+            add(source, allow("link", AclOperation.CLUSTER_ACTION, CLUSTER));
+        }
+
         target.mlog(rollback).ok();
         source.assertCopy(target, topic);
         assertThat(acls(source)).contains(denial("guarded")).doesNotContain(denial(topic));

@@ -229,6 +229,9 @@ class CutoverTest {
                             "will be aborted in " + name + "-0",
                             "rollback to Kafka will not be possible");
         }
+        Ran verified = target.mlog("link", "verify", name);
+        assertThat(verified.out()).contains("cannot be compared");
+        assertThat(verified.exit()).isOne();
         assertThat(write(target, name)).isEqualTo(13 + (1L << 30));
         assertThat(target.read(name, IsolationLevel.READ_COMMITTED)).hasSize(11);
         assertThat(target.mlog("link", "failover", name, "--yes").ok().out())

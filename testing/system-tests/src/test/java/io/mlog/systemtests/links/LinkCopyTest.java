@@ -11,9 +11,11 @@ import io.mlog.systemtests.harness.LongTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies from Kafka 4.4, Kafka 2.8 and mlog into one broker with a small heap. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -263,6 +266,29 @@ final class LinkCopyTest {
 
             target.mlog("link", "alter", link, "--limit", "100000000").ok();
             assertIdentical(log);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "lz4"})
+    void aBatchThatExceedsTheShareForWorkIsVerifiedAndReturned(String codec) throws Exception {
+        try (Site source = source(From.KAFKA)) {
+            RawLog large = topic(source, "large", "max.message.bytes=20000000");
+            large.writeBatch(codec, 1_500_000);
+            target.link(link, source, large.topic());
+            target.mlog("link", "verify", link).ok();
+            target.mlog("link", "cutover", link, "--yes").ok();
+            byte[] value = new byte[15_000_000];
+            new Random(1).nextBytes(value);
+            Map<String, Object> settings =
+                    Map.of("max.request.size", 30 << 20, "compression.type", codec);
+            try (var producer = KafkaClients.producer(target.address(), settings)) {
+                producer.send(new ProducerRecord<>(large.topic(), value)).get();
+            }
+
+            target.mlog("link", "rollback", link, "--yes").ok();
+
+            assertThat(target.mlog("link", "verify", link).ok().out()).contains("11 records");
         }
     }
 

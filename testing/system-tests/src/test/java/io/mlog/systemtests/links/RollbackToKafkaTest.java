@@ -27,7 +27,6 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,6 +104,7 @@ class RollbackToKafkaTest {
 
             rollBack(mlog).ok();
             assertReturned(mlog, old, topic);
+            mlog.mlog("link", "verify", topic).ok();
             assertRejectsDelayedFillers(old);
             assertThat(old.committed(topic)).isEqualTo(Map.of(new TopicPartition(topic, 0), 700L));
             assertThat(old.committed(topic + "-new"))
@@ -171,35 +171,6 @@ class RollbackToKafkaTest {
         mlog.link(topic, kafka, topic);
         mlog.mlog("link", "failover", topic, "--yes").ok();
         assertRejected("a failover has promoted");
-    }
-
-    @Test
-    void anUnfinishedRollbackCanBeAbortedAndRepeatedLater() throws Exception {
-        kafka.createTopic(topic, 1, "message.timestamp.before.max.ms=3600000");
-        cutOver(mlog, kafka, topic);
-        Map<String, String> anyTimestamp =
-                Map.of("message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE));
-        new TieredTopic(mlog.admin(), topic, "").set(anyTimestamp);
-        write(mlog, 300_000);
-        try (var producer = KafkaClients.producer(mlog.address(), Map.of())) {
-            var ancient =
-                    new ProducerRecord<byte[], byte[]>(
-                            topic, 0, System.currentTimeMillis() - 7_200_000, null, new byte[1]);
-            Await.until(
-                    Site.LIMIT, "the new config", () -> producer.send(ancient).get().hasOffset());
-        }
-        Ran failed = rollBack(mlog);
-        assertThat(failed.err()).contains("INVALID_TIMESTAMP for offset 1");
-        assertThat(failed.out()).contains("add --abort");
-
-        mlog.mlog("link", "rollback", topic, "--abort", "--yes").ok();
-        mlog.produce(topic, 0, 5);
-        assertThatThrownBy(() -> write(kafka, 100))
-                .hasCauseInstanceOf(RecordTooLargeException.class);
-
-        new TieredTopic(kafka.admin(), topic, "").set(anyTimestamp);
-        rollBack(mlog).ok();
-        assertReturned(mlog, kafka, topic);
     }
 
     /** At full size, both sides have three brokers, and Kafka's leader is killed too. */

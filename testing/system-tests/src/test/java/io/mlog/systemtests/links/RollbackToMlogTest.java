@@ -117,6 +117,22 @@ class RollbackToMlogTest {
 
     /** The pause keeps the link from reading the offsets between the two commits. */
     @Test
+    void theOffsetsInAnInputThatStillFollowsReturnToo() throws Exception {
+        String input = topic + "-in";
+        primary.createTopic(topic, 1);
+        primary.createTopic(input, 1);
+        primary.produce(input, 0, 10);
+        primary.commit(topic, input, 0, 2);
+        standby.link(topic, primary, topic + ".*");
+        standby.mlog("link", "cutover", topic, "--topics", topic, "--yes").ok();
+        standby.commit(topic, input, 0, 8);
+
+        link("rollback").ok();
+
+        assertThat(primary.committed(topic).values()).containsExactly(8L);
+    }
+
+    @Test
     void theStandbyCopiesACommitThatDirectlyFollowsTheRollback() throws Exception {
         primary.createTopic(topic, 1);
         primary.produce(topic, 0, 10);

@@ -38,13 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -355,26 +349,9 @@ final class SecuredSourceTest {
     private static void allow(
             Site source, ResourceType type, String name, AclOperation... operations)
             throws Exception {
-        List<AclBinding> acls = new ArrayList<>();
-        for (AclOperation operation : operations) {
-            for (String user : List.of("User:link", "User:CN=link")) {
-                acls.add(
-                        new AclBinding(
-                                new ResourcePattern(type, name, PatternType.LITERAL),
-                                new AccessControlEntry(
-                                        user, "*", operation, AclPermissionType.ALLOW)));
-            }
+        for (String user : List.of("link", "CN=link")) {
+            source.allow(user, type, name, operations);
         }
-        source.admin().createAcls(acls).all().get();
-        Await.until(
-                Site.LIMIT,
-                "the ACLs",
-                () ->
-                        source.admin()
-                                .describeAcls(AclBindingFilter.ANY)
-                                .values()
-                                .get()
-                                .containsAll(acls));
     }
 
     private String file(Map<String, Object> properties) throws IOException {

@@ -34,6 +34,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /** The source or the target of a link, Kafka or mlog, as its clients and its operator see it. */
@@ -194,6 +203,37 @@ record Site(String address, Admin admin) implements AutoCloseable {
                     .as("%s, %s", topic, isolation)
                     .isEqualTo(source.read(topic, isolation));
         }
+    }
+
+    Uuid topicId(String topic) throws Exception {
+        return admin.describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .topicId();
+    }
+
+    /** Adds ACLs for a literal name, and waits until they are listed. */
+    void allow(String user, ResourceType type, String name, AclOperation... operations)
+            throws Exception {
+        List<AclBinding> acls =
+                Arrays.stream(operations)
+                        .map(operation ->
+                                new AclBinding(
+                                        new ResourcePattern(type, name, PatternType.LITERAL),
+                                        new AccessControlEntry(
+                                                "User:" + user,
+                                                "*",
+                                                operation,
+                                                AclPermissionType.ALLOW)))
+                        .toList();
+        admin.createAcls(acls).all().get();
+        Await.until(
+                LIMIT,
+                "the ACLs",
+                () -> admin.describeAcls(AclBindingFilter.ANY).values().get().containsAll(acls));
     }
 
     /** Commits an offset for a group without members. */

@@ -1,5 +1,7 @@
 package io.mlog.cli.link;
 
+import io.mlog.client.AdminClient;
+import io.mlog.client.Links;
 import io.mlog.protocol.SwitchLink.Kind;
 import io.mlog.protocol.SwitchLink.Request;
 import picocli.CommandLine.Command;
@@ -32,6 +34,17 @@ final class CutoverCommand extends SwitchCommand {
             names = "--abort",
             description = "End an unfinished cutover, and remove its fence from the source.")
     private boolean abort;
+
+    @Option(
+            names = "--accept-missing-offsets",
+            description =
+                    "Continue although the offsets of some groups are hidden or not copied yet. Such groups can skip records, or read them again.")
+    private boolean acceptMissingOffsets;
+
+    @Override
+    Links links(AdminClient admin) {
+        return acceptMissingOffsets ? admin.links().acceptingMissingOffsets() : admin.links();
+    }
 
     @Override
     Request request() {

@@ -6,6 +6,7 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
+import io.mlog.client.Links;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.SwitchLink.Action;
@@ -69,6 +70,10 @@ abstract class SwitchCommand implements Callable<Integer> {
     /** The first request, which is a plan or an abort. */
     abstract Request request() throws IOException;
 
+    Links links(AdminClient admin) {
+        return admin.links();
+    }
+
     final Request request(Kind kind, boolean abort, boolean noFence) {
         return new Request(
                 name,
@@ -96,7 +101,7 @@ abstract class SwitchCommand implements Callable<Integer> {
                         request.kind().toString());
                 return dryRun ? 0 : execute(admin, request, Phase.ABORTED);
             }
-            Response plan = admin.links().planSwitch(request);
+            Response plan = links(admin).planSwitch(request);
             print(plan);
             if (!plan.blockers().isEmpty()) {
                 plan.blockers().forEach(this::say);
@@ -141,7 +146,7 @@ abstract class SwitchCommand implements Callable<Integer> {
         printedAtNanos = System.nanoTime();
         Response result;
         try {
-            result = admin.links().runSwitch(request, this::follow);
+            result = links(admin).runSwitch(request, this::follow);
         } catch (MlogException failure) {
             if (failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
                 say(

@@ -194,9 +194,16 @@ public record LinkedTopic(
     /**
      * How a cutover blocks writes to the topic on the source.
      *
-     * @param previous the state that lifting the fence restores; its form depends on the method
+     * @param previous the topic's own size limit, which lifting the fence restores. With the method
+     *     ACL, it is present if the source already had that ACL.
      */
-    public record Fence(FenceMethod method, Optional<String> previous) {}
+    public record Fence(FenceMethod method, Optional<String> previous) {
+        /** An ACL that the source already had belongs to its operator. */
+        public boolean addsAcl() {
+            return method == FenceMethod.ACL_AND_SIZE
+                    || (method == FenceMethod.ACL && previous.isEmpty());
+        }
+    }
 
     /** The names are stored in the metadata. */
     public enum FenceMethod {
@@ -205,6 +212,12 @@ public record LinkedTopic(
         /** {@code max.message.bytes} is the size of a transaction marker. */
         MESSAGE_SIZE,
         /** The source is mlog, and has the topic in {@link LinksImage#fences}. */
-        MLOG
+        MLOG,
+        /** Both fences for Kafka; from {@link MetadataLevel#DOUBLE_FENCES}. */
+        ACL_AND_SIZE;
+
+        public boolean limitsSize() {
+            return this == MESSAGE_SIZE || this == ACL_AND_SIZE;
+        }
     }
 }

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * <tr><td>10</td><td>tiered storage: remote logs, and restoring a cluster</td></tr>
  * <tr><td>11</td><td>safeguards against operator mistakes; cluster defaults; a min ISR above the
  * replication factor; cluster links</td></tr>
- * <tr><td>12</td><td>deletions can be undone; protected topics</td></tr>
+ * <tr><td>12</td><td>deletions can be undone; protected topics; two fences on Kafka</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -88,6 +88,11 @@ public final class MetadataLevel {
 
     /** From this level on a new log gets its files when it first writes to them. */
     public static final int DEFERRED_FILES = 12;
+
+    /**
+     * From this level on a cutover can fence a topic on Kafka with both an ACL and a size limit.
+     */
+    public static final int DOUBLE_FENCES = 12;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;
