@@ -347,7 +347,16 @@ class BalancingTest {
     }
 
     private void awaitPlan(String what, Predicate<DescribeBalance.Response> holds) {
-        Await.until(LIMIT, what, () -> holds.test(admin.describeBalance()));
+        Await.until(
+                LIMIT,
+                what,
+                () -> {
+                    DescribeBalance.Response plan = admin.describeBalance();
+                    if (!holds.test(plan)) {
+                        throw new IllegalStateException("the plan is " + plan);
+                    }
+                    return true;
+                });
     }
 
     /** A newly elected controller reports no findings of the balancer until it has a plan. */
