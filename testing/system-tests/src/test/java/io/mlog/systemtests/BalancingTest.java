@@ -283,12 +283,21 @@ class BalancingTest {
                 awaitFinding("The disk use of node-1, node-2, node-3 is above 80 %");
                 assertThat(replicas()).containsOnly(10);
 
+                // A plan between the two deletions would also relieve the third disk.
+                configure("balance=off");
+                awaitPlan("the balancer is off", plan -> plan.state().equals("off"));
                 Files.delete(two.root().resolve("other"));
                 Files.delete(three.root().resolve("other"));
                 awaitPlan(
+                        "both free disks are measured",
+                        plan ->
+                                plan.brokers().stream().filter(each -> percent(each) < 70).count()
+                                        == 2);
+                configure("balance=on");
+                awaitPlan(
                         "the first disk is relieved",
                         plan ->
-                                percent(plan.brokers().getFirst()) <= 70
+                                plan.brokers().stream().allMatch(each -> percent(each) <= 70)
                                         && plan.running() + plan.planned() == 0);
                 assertThat(replicas().getFirst())
                         .as("no more replicas moved than were needed")
