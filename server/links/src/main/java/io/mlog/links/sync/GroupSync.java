@@ -72,6 +72,8 @@ public final class GroupSync implements LinkTask {
         retrying(
                 PATIENCE_MS,
                 () -> {
+                    // If this round fails, an earlier result must not pass for the present one.
+                    missing.remove(link.name());
                     GroupRound round = round(link);
                     round.copy("", ALL, Mode.COPY, _ -> {});
                     missing.put(link.name(), round.missing());

@@ -3,8 +3,8 @@ package io.mlog.links.sync;
 import io.mlog.records.Room;
 
 /**
- * A part of a room that can be released by itself. Two rooms would block each other if both outgrew
- * the share for work. One thread.
+ * A part of a room that can be released separately. Two rooms would block each other if both
+ * outgrew the share for work. One thread.
  */
 public final class PartOfRoom implements Room {
     private final Room whole;

@@ -330,6 +330,20 @@ final class UnusualSourceTest {
     }
 
     @Test
+    void describeDoesNotRelyOnAnEarlierRoundOnceTheGroupsCannotBeListed() throws Exception {
+        kafka.createTopic(topic, 1);
+        kafka.commit(topic, topic, 0, 0);
+        link(mlog);
+        Await.until(LIMIT, "a round", () -> !mlog.committed(topic).isEmpty());
+
+        relay.reject(ApiKeys.LIST_GROUPS, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        mlog.awaitOutput("cannot list its groups", "why", "cluster");
+
+        assertThat(mlog.mlog("link", "describe", topic).ok().out())
+                .contains("not possible yet", "cannot list its groups");
+    }
+
+    @Test
     void theReportNamesWhatAVendorKeepsToItself() throws Exception {
         String canary = "__amazon_msk_canary-" + topic;
         String command = "_confluent-command-" + topic;
