@@ -6,8 +6,10 @@ import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AbortTransaction;
@@ -16,6 +18,7 @@ import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterQuota;
 import io.mlog.protocol.AlterResources;
+import io.mlog.protocol.AlterRoles;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.BackUpCluster;
@@ -29,12 +32,15 @@ import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeBalance;
+import io.mlog.protocol.DescribeCaller;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeQuorum;
+import io.mlog.protocol.DescribeSignIn;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.ElectLeaders;
+import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchOffset;
 import io.mlog.protocol.FetchedRecord;
@@ -47,6 +53,7 @@ import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListReassignments;
 import io.mlog.protocol.ListResources;
+import io.mlog.protocol.ListRoles;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.NewRecord;
@@ -496,6 +503,74 @@ public final class AdminClient implements AutoCloseable {
     /** Returns whether a principal may perform an operation, and which rule decides it. */
     public CheckAccess.Response checkAccess(CheckAccess.Request request) {
         return read(request);
+    }
+
+    /**
+     * As {@link #checkAccess}, for a user with groups, for a group or a role, or for this client
+     * itself. A broker of a release without groups can check only a user.
+     */
+    public ExplainAccess.Response explainAccess(ExplainAccess.Request request) {
+        try {
+            return read(request);
+        } catch (MlogException e) {
+            String user = request.principal().orElse("");
+            if (e.code() != ErrorCode.UNKNOWN_TYPE
+                    || !Principals.isWellFormed(user)
+                    || !request.groups().isEmpty()) {
+                throw e;
+            }
+            CheckAccess.Response plain =
+                    checkAccess(
+                            new CheckAccess.Request(
+                                    user,
+                                    request.host(),
+                                    request.operation(),
+                                    request.resourceType(),
+                                    request.name()));
+            return new ExplainAccess.Response(
+                    plain.allowed(),
+                    plain.cause(),
+                    plain.acl(),
+                    plain.trial(),
+                    plain.sentence(),
+                    List.of(),
+                    List.of());
+        }
+    }
+
+    /** This client's principal, with its groups and roles. */
+    public DescribeCaller.Response describeCaller() {
+        return read(new DescribeCaller.Request());
+    }
+
+    /** The provider at which a program can get a token for this cluster. Needs no credentials. */
+    public DescribeSignIn.Response describeSignIn() {
+        return read(new DescribeSignIn.Request());
+    }
+
+    /** The members of all roles. A broker of a release without roles has none. */
+    public List<RoleMember> listRoles() {
+        try {
+            return read(new ListRoles.Request()).members();
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /**
+     * Removes and adds members of roles atomically. Adding an existing member or removing a missing
+     * one is not an error.
+     */
+    public AlterRoles.Response alterRoles(List<RoleMember> add, List<RoleMember> remove) {
+        return alterRoles(new AlterRoles.Request(add, remove, List.of(), List.of(), false));
+    }
+
+    /** The same, in one step with changes of ACLs. */
+    public AlterRoles.Response alterRoles(AlterRoles.Request request) {
+        return change(request);
     }
 
     /** All quotas. */

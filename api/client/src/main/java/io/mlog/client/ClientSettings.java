@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,12 +46,12 @@ public final class ClientSettings {
             List.of("password", "password-file", "token", "token-file");
 
     private final Map<String, SettingValue> values;
-    private final Optional<TokenEndpoint> tokenEndpoint;
+    private final Optional<? extends Supplier<String>> tokenEndpoint;
     private final List<String> warnings;
 
     ClientSettings(
             Map<String, SettingValue> values,
-            Optional<TokenEndpoint> tokenEndpoint,
+            Optional<? extends Supplier<String>> tokenEndpoint,
             List<String> warnings) {
         this.values = Map.copyOf(values);
         this.tokenEndpoint = tokenEndpoint;
@@ -164,6 +165,24 @@ public final class ClientSettings {
         return overlaid(found);
     }
 
+    /**
+     * Returns these settings without a user, password or token, and with these tokens if they are
+     * present. The supplier may block.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
+    public ClientSettings withTokens(Optional<Supplier<String>> tokens) {
+        Map<String, SettingValue> rest = new HashMap<>(values);
+        SECRETS.forEach(rest::remove);
+        rest.remove("login");
+        rest.remove("mechanism");
+        rest.computeIfPresent(
+                KafkaClientFile.MECHANISM,
+                (name, value) ->
+                        tokens.isPresent() && value.text().equals("OAUTHBEARER") ? value : null);
+        return new ClientSettings(rest, tokens, warnings);
+    }
+
     /** Returns the value of {@code addrs}, if it is set. */
     public Optional<String> addresses() {
         return find("addrs").map(SettingValue::text);
@@ -222,14 +241,18 @@ public final class ClientSettings {
      * secrets.
      */
     public Map<String, String> linkProperties() {
-        if (values.containsKey("token")
-                || values.containsKey("token-file")
-                || find(KafkaClientFile.MECHANISM)
-                        .filter(it -> it.text().equals("OAUTHBEARER"))
-                        .isPresent()) {
+        TokenEndpoint endpoint =
+                tokenEndpoint.orElse(null) instanceof TokenEndpoint given ? given : null;
+        if (endpoint == null
+                && (values.containsKey("token")
+                        || values.containsKey("token-file")
+                        || find(KafkaClientFile.MECHANISM)
+                                .filter(it -> it.text().equals("OAUTHBEARER"))
+                                .isPresent())) {
             throw new IllegalArgumentException(
-                    "a link cannot authenticate with a token: use SCRAM, PLAIN or a client certificate");
+                    "a link cannot authenticate with a token that it cannot renew: set sasl.oauthbearer.token.endpoint.url with a client ID and a secret, or use SCRAM, PLAIN or a client certificate");
         }
+
         Map<String, String> properties =
                 new HashMap<>(
                         tls(
@@ -254,7 +277,12 @@ public final class ClientSettings {
                                             return tls;
                                         })
                                 .orElse(Map.of(KafkaClientFile.PROTOCOL, "PLAINTEXT")));
-        if (hasCredentials(values) || protocol().startsWith("SASL")) {
+        if (endpoint != null) {
+            properties.put(
+                    KafkaClientFile.PROTOCOL, "SASL_" + properties.get(KafkaClientFile.PROTOCOL));
+            properties.put(KafkaClientFile.MECHANISM, "OAUTHBEARER");
+            properties.putAll(endpoint.linkProperties());
+        } else if (hasCredentials(values) || protocol().startsWith("SASL")) {
             Map<String, String> all = resolved();
             String user = all.get("login");
             String password = all.get("password");

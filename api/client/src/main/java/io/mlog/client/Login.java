@@ -16,6 +16,7 @@ public final class Login {
     private final String who;
     private final Proof proof;
     private final Optional<Authenticate.OnBehalfOf> onBehalfOf;
+    private final List<String> groups;
     private final Optional<String> warning;
     private final String failureHint;
     private final boolean allowsPlaintext;
@@ -38,7 +39,7 @@ public final class Login {
             String who,
             Proof proof,
             Optional<Authenticate.OnBehalfOf> onBehalfOf) {
-        this(mechanism, who, proof, onBehalfOf, Optional.empty(), "", false);
+        this(mechanism, who, proof, onBehalfOf, List.of(), Optional.empty(), "", false);
     }
 
     private Login(
@@ -46,6 +47,7 @@ public final class Login {
             String who,
             Proof proof,
             Optional<Authenticate.OnBehalfOf> onBehalfOf,
+            List<String> groups,
             Optional<String> warning,
             String failureHint,
             boolean allowsPlaintext) {
@@ -53,6 +55,7 @@ public final class Login {
         this.who = who;
         this.proof = proof;
         this.onBehalfOf = onBehalfOf;
+        this.groups = groups;
         this.warning = warning;
         this.failureHint = failureHint;
         this.allowsPlaintext = allowsPlaintext;
@@ -118,11 +121,21 @@ public final class Login {
      * {@link #node}.
      */
     public Login onBehalfOf(String principal, String host) {
+        return onBehalfOf(principal, List.of(), host);
+    }
+
+    /**
+     * The same for a user with groups. Authentication fails at a broker that cannot receive them.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
+    public Login onBehalfOf(String principal, List<String> userGroups, String host) {
         return new Login(
                 mechanism,
                 who,
                 proof,
                 Optional.of(new Authenticate.OnBehalfOf(principal, host)),
+                List.copyOf(userGroups),
                 warning,
                 failureHint,
                 allowsPlaintext);
@@ -135,13 +148,21 @@ public final class Login {
 
     /** These credentials, with what is suspicious about the text that they were read from. */
     Login withDiagnostics(Optional<String> warning, String failureHint) {
-        return new Login(mechanism, who, proof, onBehalfOf, warning, failureHint, allowsPlaintext);
+        return new Login(
+                mechanism, who, proof, onBehalfOf, groups, warning, failureHint, allowsPlaintext);
     }
 
     /** These credentials, which may be sent without TLS if they use the given mechanism. */
     Login allowingPlaintextFor(String allowed) {
         return new Login(
-                mechanism, who, proof, onBehalfOf, warning, failureHint, mechanism.equals(allowed));
+                mechanism,
+                who,
+                proof,
+                onBehalfOf,
+                groups,
+                warning,
+                failureHint,
+                mechanism.equals(allowed));
     }
 
     /** A warning to report before connecting. */
@@ -152,6 +173,11 @@ public final class Login {
     /** Text to append to the message of a failed authentication; usually empty. */
     String failureHint() {
         return failureHint;
+    }
+
+    /** The groups of the user on whose behalf a broker authenticates. */
+    List<String> groups() {
+        return groups;
     }
 
     Proof proof() {

@@ -6,6 +6,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.ForwardGroups;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.ScramClient;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class LoginExchange {
     CompletableFuture<Boolean> run() {
         return CompletableFuture.completedFuture(login.proof())
                 .thenCompose(this::prove)
+                .thenCompose(this::forwardGroups)
                 .thenApply(this::finish)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(explained(MlogException.causeOf(failure))));
@@ -93,6 +95,28 @@ final class LoginExchange {
         throw error.retriable()
                 ? new AttemptFailedException(error.message(), false)
                 : new MlogException(error.code(), error.message());
+    }
+
+    /** Without its groups, the user would not be subject to their denials. */
+    private CompletableFuture<Authenticate.Response> forwardGroups(Authenticate.Response last) {
+        if (login.groups().isEmpty()) {
+            return CompletableFuture.completedFuture(last);
+        }
+        return connection
+                .call(new ForwardGroups.Request(login.groups()), stepTimeout.toMillis())
+                .thenApply(reply -> {
+                    if (!(reply instanceof ErrorResponse error)) {
+                        return last;
+                    }
+                    if (error.retriable()) {
+                        throw new AttemptFailedException(error.message(), false);
+                    }
+                    throw new MlogException(
+                            ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+                            error.code() == ErrorCode.UNKNOWN_TYPE
+                                    ? "that broker runs a release without groups: upgrade every broker"
+                                    : error.message());
+                });
     }
 
     private boolean finish(Authenticate.Response last) {

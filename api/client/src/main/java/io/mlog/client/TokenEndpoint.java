@@ -2,23 +2,21 @@ package io.mlog.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.model.MlogException;
-import io.mlog.protocol.JsonTree;
+import io.mlog.protocol.oauth.ProviderHttp;
+import io.mlog.protocol.oauth.Tokens;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -28,8 +26,8 @@ import javax.net.ssl.SSLException;
  */
 final class TokenEndpoint implements Supplier<String> {
     private static final int TIMEOUT_MS = 10_000;
-    private static final int MAX_RESPONSE_BYTES = 1 << 20;
-    private static final long ASSUMED_LIFETIME_SECONDS = 60;
+    private static final String URL_ENCODE = "sasl.oauthbearer.header.urlencode";
+    private static final String EXTENSIONS = "sasl.oauthbearer.extensions";
 
     private final SettingValue url;
     private final KafkaProperties properties;
@@ -61,14 +59,15 @@ final class TokenEndpoint implements Supplier<String> {
         long now = nanoTime.getAsLong();
         if (token.isEmpty() || now - requestedNanos >= renewAfterNanos) {
             try {
-                Map<?, ?> response = request();
-                String seconds = String.valueOf(response.get("expires_in"));
-                token = String.valueOf(response.get("access_token"));
-                lifetimeNanos =
-                        TimeUnit.SECONDS.toNanos(
-                                seconds.matches("\\d{1,18}")
-                                        ? Long.parseLong(seconds)
-                                        : ASSUMED_LIFETIME_SECONDS);
+                Tokens tokens =
+                        Tokens.request(
+                                new ProviderHttp(this::tls, TIMEOUT_MS),
+                                uri().toString(),
+                                Optional.of(authorization()),
+                                form());
+                token = tokens.access();
+                lifetimeNanos = TimeUnit.SECONDS.toNanos(tokens.lifetimeSeconds());
+
                 requestedNanos = now;
                 renewAfterNanos = lifetimeNanos / 2;
             } catch (IOException e) {
@@ -93,44 +92,37 @@ final class TokenEndpoint implements Supplier<String> {
         return token;
     }
 
-    private Map<?, ?> request() throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) uri().toURL().openConnection();
-        try {
-            if (connection instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(tls().getSocketFactory());
-            }
-            connection.setConnectTimeout(TIMEOUT_MS);
-            connection.setReadTimeout(TIMEOUT_MS);
-            connection.setInstanceFollowRedirects(false);
-            connection.setRequestProperty("Authorization", authorization());
-            connection.setRequestProperty("Accept", "application/json");
-            connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
-            connection.setDoOutput(true);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(form().getBytes(UTF_8));
-            }
-            if (connection.getResponseCode() / 100 != 2) {
-                throw new IOException("HTTP status " + connection.getResponseCode());
-            }
-            try (InputStream in = connection.getInputStream()) {
-                return parse(new String(in.readNBytes(MAX_RESPONSE_BYTES), UTF_8));
-            }
-        } finally {
-            connection.disconnect();
+    /**
+     * These settings as the properties of a link, with the CAs as PEM text. The result contains the
+     * secret.
+     */
+    Map<String, String> linkProperties() {
+        Map<String, String> link = new HashMap<>();
+        link.put("sasl.oauthbearer.token.endpoint.url", uri().toString());
+        List<SettingValue> credentials = credentials();
+        link.put("sasl.oauthbearer.client.id", credentials.get(0).text());
+        link.put("sasl.oauthbearer.client.secret", credentials.get(1).text());
+        if (encodesCredentials()) {
+            link.put(URL_ENCODE, "true");
         }
-    }
-
-    /** The errors omit the response, which can contain a token. */
-    private static Map<?, ?> parse(String response) throws IOException {
-        try {
-            if (JsonTree.parse(response) instanceof Map<?, ?> fields
-                    && fields.get("access_token") instanceof String) {
-                return fields;
+        form().forEach((name, value) -> {
+            if (!name.equals("grant_type")) {
+                link.put("sasl.oauthbearer." + name, value);
             }
-        } catch (MlogException e) {
-            throw new IOException("the response is not JSON");
+        });
+        // These are librdkafka's form and the Java client's.
+        List<String> extensions = new ArrayList<>();
+        properties.find(EXTENSIONS).ifPresent(all -> extensions.add(all.text()));
+        jaas.matching("extension_.+")
+                .forEach((name, value) ->
+                        extensions.add(name.substring(name.indexOf('_') + 1) + "=" + value.text()));
+        if (!extensions.isEmpty()) {
+            link.put(EXTENSIONS, String.join(",", extensions));
         }
-        throw new IOException("the response has no access_token");
+        FileContexts.asPem(ca(), Optional.empty())
+                .values()
+                .forEach(pem -> link.put("https.ca.pem", pem));
+        return link;
     }
 
     private URI uri() {
@@ -144,7 +136,8 @@ final class TokenEndpoint implements Supplier<String> {
         throw url.refused("the token endpoint must be an https, http or file URL");
     }
 
-    private String authorization() {
+    /** The client ID and the client secret. */
+    private List<SettingValue> credentials() {
         Optional<SettingValue> id =
                 properties
                         .find(
@@ -165,36 +158,46 @@ final class TokenEndpoint implements Supplier<String> {
             throw url.refused(
                     "a token can be requested only with a client ID and a client secret: for other grants, pass the token with --token-file");
         }
-        boolean encode =
-                properties
-                        .find("sasl.oauthbearer.header.urlencode")
-                        .filter(value -> Boolean.parseBoolean(value.text()))
-                        .isPresent();
+        return List.of(id.get(), secret.get());
+    }
+
+    private boolean encodesCredentials() {
+        return properties
+                .find(URL_ENCODE)
+                .filter(value -> Boolean.parseBoolean(value.text()))
+                .isPresent();
+    }
+
+    private String authorization() {
         String pair =
-                Stream.of(id.get(), secret.get())
-                        .map(value -> encode ? encoded(value) : value.text())
+                credentials().stream()
+                        .map(value ->
+                                encodesCredentials()
+                                        ? URLEncoder.encode(value.text(), UTF_8)
+                                        : value.text())
                         .collect(Collectors.joining(":"));
         return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
     }
 
-    private String form() {
-        return "grant_type=client_credentials"
-                + properties
-                        .find("sasl.oauthbearer.scope")
-                        .or(() -> jaas.find("scope", "oauth.scope"))
-                        .map(scope -> "&scope=" + encoded(scope))
-                        .orElse("")
-                + jaas.find("oauth.audience")
-                        .map(audience -> "&audience=" + encoded(audience))
-                        .orElse("");
+    private Map<String, String> form() {
+        Map<String, String> form = new HashMap<>(Map.of("grant_type", "client_credentials"));
+        properties
+                .find("sasl.oauthbearer.scope")
+                .or(() -> jaas.find("scope", "oauth.scope"))
+                .ifPresent(scope -> form.put("scope", scope.text()));
+        properties
+                .find("sasl.oauthbearer.audience")
+                .or(() -> jaas.find("oauth.audience"))
+                .ifPresent(audience -> form.put("audience", audience.text()));
+        return form;
     }
 
-    private static String encoded(SettingValue value) {
-        return URLEncoder.encode(value.text(), UTF_8);
+    private SSLContext tls() {
+        return new FileContexts(ca(), Optional.empty()).get();
     }
 
     /** The endpoint has CAs of its own, as in Kafka's clients. */
-    private SSLContext tls() {
+    private Optional<FileContexts.Source> ca() {
         String password =
                 jaas.find("ssl.truststore.password", "oauth.ssl.truststore.password")
                         .map(SettingValue::text)
@@ -206,6 +209,6 @@ final class TokenEndpoint implements Supplier<String> {
                                         "ssl.truststore.location", "oauth.ssl.truststore.location"))
                         .or(() -> properties.pem("https.ca.pem"))
                         .or(() -> KafkaClientFile.trusted(properties.file("https.ca.location")));
-        return new FileContexts(ca.map(value -> value.source(password)), Optional.empty()).get();
+        return ca.map(value -> value.source(password));
     }
 }

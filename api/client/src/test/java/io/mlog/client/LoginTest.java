@@ -9,6 +9,7 @@ import io.mlog.model.ScramMechanism;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.ForwardGroups;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RpcRequest;
@@ -203,5 +204,21 @@ final class LoginTest {
         return new FakeBroker.Verdict.Answer(
                 new Authenticate.Response(
                         Bytes.utf8(token), complete, "User:alice", LIFETIME.toMillis()));
+    }
+
+    @Test
+    void nothingIsSentForAUserWithGroupsToABrokerThatCannotReceiveThem() {
+        broker.script(request ->
+                request instanceof ForwardGroups.Request
+                        ? FakeBroker.answer(ErrorCode.UNKNOWN_TYPE, "unknown")
+                        : knowing("right", request));
+        Login login =
+                Login.scram("alice", "right")
+                        .onBehalfOf("User:ann", List.of("Group:eng"), "127.0.0.1");
+
+        try (AdminClient admin = AdminClient.connect(config.toBuilder().login(login).build())) {
+            assertThatThrownBy(admin::listTopics).hasMessageContaining("a release without groups");
+        }
+        assertThat(broker.received().toString()).contains("Group:eng").doesNotContain("ListTopics");
     }
 }

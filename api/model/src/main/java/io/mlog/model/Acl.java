@@ -8,7 +8,7 @@ import java.util.Comparator;
  *
  * @param name the resource name, or {@link #ANY} for every resource of the type
  * @param prefixed whether the rule applies to all names that start with {@code name}
- * @param principal {@code User:NAME}, or {@link #ANY_USER}
+ * @param principal {@code User:NAME}, {@code Group:NAME}, {@code Role:NAME} or {@link #ANY_USER}
  * @param host {@link #ANY}, an IP address, or a range such as {@code 10.0.0.0/8}
  */
 public record Acl(
@@ -40,8 +40,10 @@ public record Acl(
         bounded("name", name);
         bounded("principal", principal);
         bounded("host", host);
-        if (!Principals.isWellFormed(principal)) {
-            throw invalid("the principal '%s' is not of the form User:NAME".formatted(principal));
+        if (!Principals.isPrincipal(principal)) {
+            throw invalid(
+                    "the principal '%s' is not of the form User:NAME, Group:NAME or Role:NAME"
+                            .formatted(principal));
         }
         if (!host.equals(ANY) && AddressRange.parse(host).isEmpty()) {
             throw invalid(

@@ -28,6 +28,11 @@ public enum FindingCause {
     RETENTION_PAUSED,
     CLOCK_SKEW,
 
+    // Identity providers
+    PROVIDER_UNREACHABLE,
+    TOKEN_KEYS_STALE,
+    SHARED_USER_NAME,
+
     // Disks
     DISK_FULL,
     DISK_STALLED,

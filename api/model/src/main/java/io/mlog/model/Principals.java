@@ -5,9 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/** Principal names as used in ACLs: {@code User:} followed by the user name. */
+/** Principal names as used in ACLs: {@code User:}, {@code Group:} or {@code Role:}, and a name. */
 public final class Principals {
     private static final String PREFIX = "User:";
+    private static final String GROUP = "Group:";
+    private static final String ROLE = "Role:";
 
     /** The principal of unauthenticated clients. */
     public static final String ANONYMOUS = PREFIX + "ANONYMOUS";
@@ -30,6 +32,31 @@ public final class Principals {
     /** Whether the text is {@code User:} and a name. */
     public static boolean isWellFormed(String text) {
         return text.startsWith(PREFIX) && text.length() > PREFIX.length();
+    }
+
+    /** The principal of a group that a token names. */
+    public static String ofGroup(String group) {
+        return GROUP + group;
+    }
+
+    /** The principal of a role. */
+    public static String ofRole(String role) {
+        return ROLE + role;
+    }
+
+    /** Whether the text is {@code Group:} and a name. */
+    public static boolean isGroup(String text) {
+        return text.startsWith(GROUP) && text.length() > GROUP.length();
+    }
+
+    /** Whether the text is {@code Role:} and a name. */
+    public static boolean isRole(String text) {
+        return text.startsWith(ROLE) && text.length() > ROLE.length();
+    }
+
+    /** Whether the text names a user, a group or a role. */
+    public static boolean isPrincipal(String text) {
+        return isWellFormed(text) || isGroup(text) || isRole(text);
     }
 
     /**

@@ -1,20 +1,63 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Acl;
+import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
+import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
 import java.io.IOException;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** The JSON of ACLs, quotas and mechanisms, which several messages have. */
 final class AccessFields {
+    /** The most groups that a token may have. */
+    private static final int MAX_GROUPS = 500;
+
     private AccessFields() {}
+
+    static void checkGroups(List<String> groups) {
+        Range.check(
+                groups.size() <= MAX_GROUPS,
+                "field 'groups' has more than " + MAX_GROUPS + " elements");
+        Range.check(
+                groups.stream()
+                        .allMatch(group ->
+                                Principals.isGroup(group)
+                                        && group.chars().noneMatch(Character::isISOControl)),
+                "an element of field 'groups' is not of the form Group:NAME");
+    }
+
+    static void checkAttempt(Optional<String> host, Operation operation) {
+        Range.check(
+                host.map(text -> !text.contains("/") && AddressRange.parse(text).isPresent())
+                        .orElse(true),
+                "field 'host' is not an IP address");
+        Range.check(operation != Operation.ALL, "field 'operation' is ALL: name one operation");
+    }
+
+    @Codec
+    static void writeMember(JsonWriter out, RoleMember member) throws IOException {
+        out.beginObject();
+        out.string("role", member.role());
+        out.string("member", member.member());
+        out.endObject();
+    }
+
+    @Codec
+    static RoleMember member(JsonReader in) throws IOException {
+        Map<String, String> fields = in.stringMap();
+        return new RoleMember(
+                in.required("role", fields.get("role")),
+                in.required("member", fields.get("member")));
+    }
 
     @Codec
     static void writeMechanism(JsonWriter out, ScramMechanism mechanism) throws IOException {

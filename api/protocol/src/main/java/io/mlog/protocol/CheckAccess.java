@@ -1,7 +1,6 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Acl;
-import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
@@ -28,11 +27,7 @@ public final class CheckAccess {
             Range.check(
                     Principals.isWellFormed(principal),
                     "field 'principal' is not of the form User:NAME");
-            Range.check(
-                    host.map(text -> !text.contains("/") && AddressRange.parse(text).isPresent())
-                            .orElse(true),
-                    "field 'host' is not an IP address");
-            Range.check(operation != Operation.ALL, "field 'operation' is ALL: name one operation");
+            AccessFields.checkAttempt(host, operation);
         }
 
         @Override

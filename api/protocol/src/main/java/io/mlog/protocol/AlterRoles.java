@@ -1,0 +1,41 @@
+package io.mlog.protocol;
+
+import io.mlog.model.Acl;
+import io.mlog.model.RoleMember;
+import java.util.List;
+
+/**
+ * Atomically removes and then adds members of roles, together with ACLs. Adding an existing entry
+ * or removing a missing one is not an error.
+ */
+public final class AlterRoles {
+    private AlterRoles() {}
+
+    /**
+     * The request.
+     *
+     * @param validateOnly whether to only check the changes
+     */
+    public record Request(
+            @Default List<RoleMember> add,
+            @Default List<RoleMember> remove,
+            @OmitDefault List<Acl> addAcls,
+            @OmitDefault List<Acl> removeAcls,
+            @OmitDefault boolean validateOnly)
+            implements RpcRequest<Response> {
+        public Request {
+            add = List.copyOf(add);
+            remove = List.copyOf(remove);
+            addAcls = List.copyOf(addAcls);
+            removeAcls = List.copyOf(removeAcls);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /** The changes have been applied. See {@link ListAcls.Response} for {@code inUse}. */
+    public record Response(boolean inUse) implements RpcResponse {}
+}

@@ -1,0 +1,25 @@
+package io.mlog.protocol;
+
+/**
+ * Returns the OpenID Connect provider at which a program can get a token. It needs no
+ * authentication. A broker without {@code oauth-client-id} returns RESOURCE_NOT_FOUND.
+ */
+public final class DescribeSignIn {
+    private DescribeSignIn() {}
+
+    /** The request; it has no fields. */
+    public record Request() implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The response.
+     *
+     * @param clientId the ID of a public client
+     * @param scopes separated by spaces
+     */
+    public record Response(String issuer, String clientId, String scopes) implements RpcResponse {}
+}
