@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.access.AclRules;
 import io.mlog.core.access.CoveredResources;
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
@@ -99,7 +100,7 @@ final class AuthorizerOracleTest {
         int allowed = 0;
         for (int set = 0; set < SETS; set++) {
             List<Acl> acls = load();
-            AclRules ours = new AclRules(acls);
+            AclRules ours = new AclRules(acls, List.of());
             CoveredResources covered = new CoveredResources(acls);
             for (int question = 0; question < QUESTIONS; question++) {
                 RequestContext client = client();
@@ -117,11 +118,11 @@ final class AuthorizerOracleTest {
                         kafkas.authorize(client, List.of(action))
                                 .contains(AuthorizationResult.ALLOWED);
                 boolean open = allowEveryone && !covered.contains(type, name);
-                assertThat(open || ours.allow(asker(client), operation, type, name))
+                assertThat(open || ours.allow(asker(ours, client), operation, type, name))
                         .as("%s %s under %s", client, action, acls)
                         .isEqualTo(expected);
                 assertThat(
-                                ours.deciding(asker(client), operation, type, name)
+                                ours.deciding(asker(ours, client), operation, type, name)
                                         .filter(Acl::allow)
                                         .isPresent())
                         .as("the deciding ACL of %s %s under %s", client, action, acls)
@@ -148,7 +149,8 @@ final class AuthorizerOracleTest {
                             org.apache.kafka.common.resource.ResourceType.TOPIC);
             boolean open =
                     allowEveryone && !new CoveredResources(acls).containsAll(ResourceType.TOPIC);
-            assertThat(open || new AclRules(acls).allowWritingSomeTopic(asker(client)))
+            AclRules ours = new AclRules(acls, List.of());
+            assertThat(open || ours.allowWritingSomeTopic(asker(ours, client)))
                     .as("%s under %s", client, acls)
                     .isEqualTo(expected == AuthorizationResult.ALLOWED);
         }
@@ -201,9 +203,9 @@ final class AuthorizerOracleTest {
                 false);
     }
 
-    private static AclRules.Asker asker(RequestContext client) {
-        return new AclRules.Asker(
-                client.principal().toString(),
+    private static AclRules.Asker asker(AclRules rules, RequestContext client) {
+        return rules.asker(
+                UserGroups.of(client.principal().toString()),
                 AddressRange.parse(client.clientAddress().getHostAddress()));
     }
 

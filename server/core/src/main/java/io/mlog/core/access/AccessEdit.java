@@ -6,17 +6,34 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One change of users, ACLs or quotas. Applying it twice is the same as once. Constructors refuse
- * with {@link MlogException}.
+ * One change of users, roles, ACLs or quotas. Applying it twice is the same as once. Constructors
+ * refuse with {@link MlogException}.
  */
 public sealed interface AccessEdit {
     /** Longest name of a user or client, in characters. */
     int NAME_LENGTH = 255;
+
+    /** Whether a broker needs the metadata version of groups and roles to read this edit. */
+    default boolean namesGroupOrRole() {
+        return switch (this) {
+            case AddAcl(var acl) -> !Principals.isWellFormed(acl.principal());
+            case RemoveAcl(var acl) -> !Principals.isWellFormed(acl.principal());
+            case AddMember _, RemoveMember _ -> true;
+            case SetCredential _, RemoveCredential _, SetQuota _, RemoveQuota _ -> false;
+        };
+    }
+
+    /** Adds a member to a role; the first one creates the role. */
+    record AddMember(RoleMember member) implements AccessEdit {}
+
+    /** Removes a member; the role is removed with its last one. */
+    record RemoveMember(RoleMember member) implements AccessEdit {}
 
     /** Adds a rule. */
     record AddAcl(Acl acl) implements AccessEdit {}

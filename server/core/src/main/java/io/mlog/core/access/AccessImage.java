@@ -3,6 +3,7 @@ package io.mlog.core.access;
 import io.mlog.model.Acl;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,28 +16,39 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The users, ACLs and quotas of a cluster at one moment. Immutable; no inner map is empty. */
+/**
+ * The users, ACLs, quotas and roles of a cluster at one moment. Immutable; no inner map is empty.
+ */
 public record AccessImage(
         Map<String, Map<ScramMechanism, Credential>> users,
         Set<Acl> acls,
-        Map<QuotaEntity, Map<QuotaKey, Double>> quotas) {
+        Map<QuotaEntity, Map<QuotaKey, Double>> quotas,
+        Set<RoleMember> members) {
     /** None of them. */
-    public static final AccessImage EMPTY = new AccessImage(Map.of(), Set.of(), Map.of());
+    public static final AccessImage EMPTY = new AccessImage(Map.of(), Set.of(), Map.of(), Set.of());
+
+    /** This image with other users. */
+    public AccessImage withUsers(Map<String, Map<ScramMechanism, Credential>> others) {
+        return new AccessImage(others, acls, quotas, members);
+    }
 
     /** The credentials of a user; none for an unknown one. */
     public Map<ScramMechanism, Credential> credentials(String user) {
         return users.getOrDefault(user, Map.of());
     }
 
-    /** The image after these edits, in their order. Its ACLs are sorted. */
+    /** The image after these edits, in their order. Its ACLs and members are sorted. */
     public AccessImage with(List<AccessEdit> edits) {
         var newUsers = new HashMap<>(users);
         var newQuotas = new HashMap<>(quotas);
         SortedSet<Acl> newAcls = new TreeSet<>(acls);
+        SortedSet<RoleMember> newMembers = new TreeSet<>(members);
         for (AccessEdit edit : edits) {
             switch (edit) {
                 case AccessEdit.AddAcl(var acl) -> newAcls.add(acl);
                 case AccessEdit.RemoveAcl(var acl) -> newAcls.remove(acl);
+                case AccessEdit.AddMember(var member) -> newMembers.add(member);
+                case AccessEdit.RemoveMember(var member) -> newMembers.remove(member);
                 case AccessEdit.SetCredential(var user, var credential) ->
                         change(newUsers, user, its -> its.put(credential.mechanism(), credential));
                 case AccessEdit.RemoveCredential(var user, var mechanism) ->
@@ -50,7 +62,8 @@ public record AccessImage(
         return new AccessImage(
                 Collections.unmodifiableMap(newUsers),
                 Collections.unmodifiableSortedSet(newAcls),
-                Collections.unmodifiableMap(newQuotas));
+                Collections.unmodifiableMap(newQuotas),
+                Collections.unmodifiableSortedSet(newMembers));
     }
 
     /** The edits that make this image from the empty one, in the same order on every node. */
@@ -61,6 +74,7 @@ public record AccessImage(
                         its.values()
                                 .forEach(each ->
                                         edits.add(new AccessEdit.SetCredential(user, each))));
+        members.forEach(member -> edits.add(new AccessEdit.AddMember(member)));
         acls.forEach(acl -> edits.add(new AccessEdit.AddAcl(acl)));
         new TreeMap<>(quotas)
                 .forEach((entity, its) ->

@@ -3,7 +3,9 @@ package io.mlog.core.access;
 import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
+import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,38 +16,60 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides by a set of ACLs as Kafka's authorizer does: a rule that denies wins, then one that
- * allows, and without either the answer is no. A question looks only at the rules of its principal
- * and of everybody, for its name and the prefixes of it. Immutable. Knows no super users.
+ * allows, and without either the answer is no. The rules of a user's groups and roles count like
+ * the user's own. A check looks only at the rules for its resource's name and the prefixes of it.
+ * Immutable. Knows no super users.
  */
 public final class AclRules {
     private static final int ALLOWED = 1;
     private static final int DENIED = 2;
+    private static final int VERDICT_BITS = 2;
 
-    private final Map<String, Map<ResourceType, Names>> byPrincipal = new HashMap<>();
+    /** Above every code of an operation, and odd, so that keys spread over all slots. */
+    private static final int OPERATIONS = 31;
 
-    /**
-     * Who asks.
-     *
-     * @param address empty when it is not an IP address: only rules for every host match then
-     */
-    public record Asker(String principal, Optional<AddressRange> address) {}
+    private final Map<ResourceType, Names> byType = new EnumMap<>(ResourceType.class);
+    private final Map<String, List<Acl>> byPrincipal = new HashMap<>();
+    private final Map<String, List<String>> rolesByMember = new HashMap<>();
+
+    /** The client of a check, for one instance of the rules. Any thread. */
+    public static final class Asker {
+        /**
+         * With more principals and rules than this, remembering a verdict is cheaper than repeating
+         * it.
+         */
+        private static final int FEW = 8;
+
+        private static final int SLOTS = 256;
+
+        /** Those whose rules apply. */
+        private final Set<String> principals;
+
+        /** Empty when it is not an IP address: only rules for every host match then. */
+        private final Optional<AddressRange> address;
+
+        /** Each entry has its key and its verdicts in one int, so threads need no lock. */
+        private final int[] recent;
+
+        private Asker(Set<String> principals, Optional<AddressRange> address) {
+            this.principals = principals;
+            this.address = address;
+            this.recent = new int[principals.size() > FEW ? SLOTS : 0];
+        }
+    }
 
     /** An ACL with its hosts parsed; none stands for all. */
     private record Rule(Acl acl, Optional<AddressRange> hosts) {
         boolean isFor(Asker asker) {
-            return hosts.isEmpty() || asker.address().filter(hosts.get()::contains).isPresent();
-        }
-
-        boolean covers(String name) {
-            return acl.prefixed()
-                    ? name.startsWith(acl.name())
-                    : acl.name().equals(name) || acl.name().equals(Acl.ANY);
+            return hosts.isEmpty() || asker.address.filter(hosts.get()::contains).isPresent();
         }
 
         boolean decides(Asker asker, Operation operation) {
@@ -67,26 +91,70 @@ public final class AclRules {
         }
     }
 
-    /** The rules of one principal for one type of resource. */
-    private record Names(
-            Map<String, List<Rule>> literal, NavigableMap<String, List<Rule>> prefixes) {
-        static final Names NONE = new Names(Map.of(), Collections.emptyNavigableMap());
-
-        Stream<Rule> all() {
-            return Stream.concat(literal.values().stream(), prefixes.values().stream())
-                    .flatMap(List::stream);
+    /**
+     * The rules for one name or prefix.
+     *
+     * @param number different for each, from 1 on
+     */
+    private record Rules(int number, Map<String, List<Rule>> byPrincipal) {
+        int verdicts(Asker asker, Operation operation, @Nullable List<Acl> deciding) {
+            if (deciding != null || asker.recent.length == 0 || byPrincipal.size() <= Asker.FEW) {
+                return evaluate(asker, operation, deciding);
+            }
+            int key = number * OPERATIONS + operation.kafkaCode();
+            int slot = key % Asker.SLOTS;
+            int entry = asker.recent[slot];
+            if (entry >>> VERDICT_BITS != key) {
+                entry = (key << VERDICT_BITS) | evaluate(asker, operation, null);
+                asker.recent[slot] = entry;
+            }
+            return entry & (ALLOWED | DENIED);
         }
 
-        /** With {@code prefixed}, the verdicts that hold for all names that begin with this one. */
-        int verdicts(Asker asker, Operation operation, String name, boolean prefixed) {
-            int found = of(literal.get(Acl.ANY), asker, operation);
+        /** Walks the smaller of the two sets, because a user may have hundreds of groups. */
+        private int evaluate(Asker asker, Operation operation, @Nullable List<Acl> deciding) {
+            boolean fewRules = byPrincipal.size() < asker.principals.size();
+            int found = 0;
+            for (String principal : fewRules ? byPrincipal.keySet() : asker.principals) {
+                if (fewRules && !asker.principals.contains(principal)) {
+                    continue;
+                }
+                for (Rule rule : byPrincipal.getOrDefault(principal, List.of())) {
+                    if (rule.decides(asker, operation)) {
+                        found |= rule.acl().allow() ? ALLOWED : DENIED;
+                        if (deciding != null) {
+                            deciding.add(rule.acl());
+                        }
+                    }
+                }
+            }
+            return found;
+        }
+    }
+
+    /** The rules for one type of resource. */
+    private record Names(Map<String, Rules> literal, NavigableMap<String, Rules> prefixes) {
+        static final Names NONE = new Names(Map.of(), Collections.emptyNavigableMap());
+
+        /**
+         * With {@code prefixed}, the verdicts that hold for all names that begin with this one.
+         *
+         * @param deciding receives the ACLs with these verdicts
+         */
+        int verdicts(
+                Asker asker,
+                Operation operation,
+                String name,
+                boolean prefixed,
+                @Nullable List<Acl> deciding) {
+            int found = of(Acl.ANY, asker, operation, deciding);
             if (!prefixed) {
-                found |= of(literal.get(name), asker, operation);
+                found |= of(name, asker, operation, deciding);
             }
             for (var next = prefixes.floorEntry(name); next != null; ) {
                 int shared = sharedLength(name, next.getKey());
                 if (shared == next.getKey().length()) {
-                    found |= of(next.getValue(), asker, operation);
+                    found |= next.getValue().verdicts(asker, operation, deciding);
                     next = prefixes.lowerEntry(next.getKey());
                 } else {
                     next = prefixes.floorEntry(name.substring(0, shared));
@@ -95,15 +163,9 @@ public final class AclRules {
             return found;
         }
 
-        private static int of(@Nullable List<Rule> rules, Asker asker, Operation operation) {
-            int found = 0;
-            for (int i = 0; rules != null && i < rules.size(); i++) {
-                Rule rule = rules.get(i);
-                if (rule.decides(asker, operation)) {
-                    found |= rule.acl().allow() ? ALLOWED : DENIED;
-                }
-            }
-            return found;
+        int of(String name, Asker asker, Operation operation, @Nullable List<Acl> deciding) {
+            Rules rules = literal.get(name);
+            return rules == null ? 0 : rules.verdicts(asker, operation, deciding);
         }
 
         private static int sharedLength(String one, String other) {
@@ -116,69 +178,102 @@ public final class AclRules {
         }
     }
 
-    public AclRules(Collection<Acl> acls) {
+    /**
+     * A certificate's subject counts in its stored and in its {@link Principals#normalized}
+     * spelling.
+     */
+    public AclRules(Collection<Acl> acls, Collection<RoleMember> members) {
+        int count = 0;
         for (Acl acl : acls) {
+            int number = ++count;
             Names names =
-                    byPrincipal
-                            .computeIfAbsent(
-                                    acl.principal(), _ -> new EnumMap<>(ResourceType.class))
-                            .computeIfAbsent(
-                                    acl.resourceType(),
-                                    _ -> new Names(new HashMap<>(), new TreeMap<>()));
-            (acl.prefixed() ? names.prefixes() : names.literal())
-                    .computeIfAbsent(acl.name(), _ -> new ArrayList<>(1))
-                    .add(new Rule(acl, AddressRange.parse(acl.host())));
+                    byType.computeIfAbsent(
+                            acl.resourceType(), _ -> new Names(new HashMap<>(), new TreeMap<>()));
+            Rules rules =
+                    (acl.prefixed() ? names.prefixes() : names.literal())
+                            .computeIfAbsent(acl.name(), _ -> new Rules(number, new HashMap<>(2)));
+            Rule rule = new Rule(acl, AddressRange.parse(acl.host()));
+            for (String principal : spellings(acl.principal())) {
+                rules.byPrincipal().computeIfAbsent(principal, _ -> new ArrayList<>(1)).add(rule);
+                byPrincipal.computeIfAbsent(principal, _ -> new ArrayList<>(1)).add(acl);
+            }
         }
+        for (RoleMember each : members) {
+            for (String member : spellings(each.member())) {
+                rolesByMember
+                        .computeIfAbsent(member, _ -> new ArrayList<>(1))
+                        .add(Principals.ofRole(each.role()));
+            }
+        }
+    }
+
+    private static List<String> spellings(String principal) {
+        String normalized = Principals.normalized(principal);
+        return normalized.equals(principal) ? List.of(principal) : List.of(principal, normalized);
+    }
+
+    /** The user's principals that have any rule. The result is valid only for these rules. */
+    public Asker asker(UserGroups user, Optional<AddressRange> address) {
+        return new Asker(
+                Stream.of(List.of(user.principal(), Acl.ANY_USER), user.groups(), rolesOf(user))
+                        .flatMap(List::stream)
+                        .filter(byPrincipal::containsKey)
+                        .collect(Collectors.toUnmodifiableSet()),
+                address);
+    }
+
+    /** The roles of the user and of the user's groups, sorted, as {@code Role:NAME}. */
+    public List<String> rolesOf(UserGroups user) {
+        return Stream.concat(Stream.of(user.principal()), user.groups().stream())
+                .flatMap(member -> rolesByMember.getOrDefault(member, List.of()).stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Whether the operation is allowed on that resource. */
     public boolean allow(Asker asker, Operation operation, ResourceType type, String name) {
-        return verdicts(asker, operation, type, name, false) == ALLOWED;
+        return names(type).verdicts(asker, operation, name, false, null) == ALLOWED;
     }
 
     /** Whether the operation is allowed, and by an ACL with exactly that name. */
     public boolean allowByName(Asker asker, Operation operation, ResourceType type, String name) {
         return allow(asker, operation, type, name)
-                && Stream.of(asker.principal(), Acl.ANY_USER)
-                        .map(principal -> names(principal, type).literal().get(name))
-                        .anyMatch(rules -> Names.of(rules, asker, operation) == ALLOWED);
+                && names(type).of(name, asker, operation, null) == ALLOWED;
     }
 
-    /** The ACL that decides: one that denies, or else one that allows. Empty if none applies. */
+    /**
+     * The ACL that decides, as it is stored: one that denies, or else one that allows. Empty if
+     * none applies.
+     */
     public Optional<Acl> deciding(
             Asker asker, Operation operation, ResourceType type, String name) {
-        return Stream.of(asker.principal(), Acl.ANY_USER)
-                .flatMap(principal -> names(principal, type).all())
-                .filter(rule -> rule.covers(name) && rule.decides(asker, operation))
-                .map(Rule::acl)
+        List<Acl> deciding = new ArrayList<>();
+        names(type).verdicts(asker, operation, name, false, deciding);
+        return deciding.stream()
                 .min(Comparator.comparing(Acl::allow).thenComparing(Comparator.naturalOrder()));
     }
 
     /** Whether there could be a topic that the asker may write to. */
     public boolean allowWritingSomeTopic(Asker asker) {
-        return Stream.of(asker.principal(), Acl.ANY_USER)
-                .flatMap(principal -> names(principal, ResourceType.TOPIC).all())
-                .map(Rule::acl)
+        return asker.principals.stream()
+                .flatMap(principal -> byPrincipal.getOrDefault(principal, List.of()).stream())
+                .filter(acl -> acl.resourceType() == ResourceType.TOPIC)
                 .anyMatch(acl -> {
                     // The empty prefix stands for all names.
                     boolean all = !acl.prefixed() && acl.name().equals(Acl.ANY);
-                    return verdicts(
-                                    asker,
-                                    Operation.WRITE,
-                                    ResourceType.TOPIC,
-                                    all ? "" : acl.name(),
-                                    acl.prefixed())
+                    return names(ResourceType.TOPIC)
+                                    .verdicts(
+                                            asker,
+                                            Operation.WRITE,
+                                            all ? "" : acl.name(),
+                                            acl.prefixed(),
+                                            null)
                             == ALLOWED;
                 });
     }
 
-    private int verdicts(
-            Asker asker, Operation operation, ResourceType type, String name, boolean prefixed) {
-        return names(asker.principal(), type).verdicts(asker, operation, name, prefixed)
-                | names(Acl.ANY_USER, type).verdicts(asker, operation, name, prefixed);
-    }
-
-    private Names names(String principal, ResourceType type) {
-        return byPrincipal.getOrDefault(principal, Map.of()).getOrDefault(type, Names.NONE);
+    private Names names(ResourceType type) {
+        return byType.getOrDefault(type, Names.NONE);
     }
 }

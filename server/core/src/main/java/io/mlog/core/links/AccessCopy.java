@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Acl;
 import io.mlog.model.Operation;
+import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
@@ -69,9 +70,14 @@ public final class AccessCopy {
                 .filter(acl -> acl.allow() && acl.resourceType() == ResourceType.TOPIC)
                 .filter(acl ->
                         principal.equals(acl.principal())
-                                || principal.equals(Acl.ANY_USER)
-                                || acl.principal().equals(Acl.ANY_USER))
+                                || hasUnknownUsers(principal)
+                                || hasUnknownUsers(acl.principal()))
                 .anyMatch(acl -> matchesPromotedTopic(image, link, acl));
+    }
+
+    /** Any user may be in a group, and through it in a role. */
+    private static boolean hasUnknownUsers(String principal) {
+        return principal.equals(Acl.ANY_USER) || !Principals.isWellFormed(principal);
     }
 
     private static boolean matchesPromotedTopic(MetadataImage image, String link, Acl acl) {

@@ -189,7 +189,11 @@ final class LinkDecider {
             case AccessEdit.SetQuota set -> isLocalQuota(present, copied, set.entity(), set.key());
             case AccessEdit.RemoveQuota(var entity, var key) ->
                     isLocalQuota(present, copied, entity, key);
-            case AccessEdit.SetCredential _, AccessEdit.RemoveCredential _ -> true;
+            case AccessEdit.SetCredential _,
+                    AccessEdit.RemoveCredential _,
+                    AccessEdit.AddMember _,
+                    AccessEdit.RemoveMember _ ->
+                    true;
         };
     }
 

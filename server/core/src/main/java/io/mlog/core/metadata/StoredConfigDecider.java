@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
@@ -26,7 +27,7 @@ final class StoredConfigDecider {
         requireOwner(image, owner);
         Map<String, String> before = image.configs(owner);
         Map<String, String> after = new TreeMap<>(command.replace() ? Map.of() : before);
-        command.edits().forEach(edit -> apply(edit, after));
+        command.edits().forEach(edit -> apply(edit, after, image.level()));
         requireRoom(image, owner, after);
         if (after.equals(before)) {
             return Decision.accept(List.of());
@@ -41,17 +42,19 @@ final class StoredConfigDecider {
                         : List.of(change));
     }
 
-    private static void apply(ConfigEdit edit, Map<String, String> configs) {
+    private static void apply(ConfigEdit edit, Map<String, String> configs, int level) {
         bounded("config name", edit.name(), MetadataLimits.NAME_LENGTH);
         switch (edit) {
             case ConfigEdit.Put(var name, var value) -> {
-                if (value.length() > MetadataLimits.CONFIG_VALUE_LENGTH) {
+                int maxLength =
+                        level >= MetadataLevel.GROUPS_AND_ROLES
+                                        && DeadLetterConfigs.configOf(name).isPresent()
+                                ? MetadataLimits.AUTHOR_LENGTH
+                                : MetadataLimits.CONFIG_VALUE_LENGTH;
+                if (value.length() > maxLength) {
                     throw invalid(
                             "the value of %s has %d characters; the limit is %d"
-                                    .formatted(
-                                            name,
-                                            value.length(),
-                                            MetadataLimits.CONFIG_VALUE_LENGTH));
+                                    .formatted(name, value.length(), maxLength));
                 }
                 configs.put(name, value);
             }

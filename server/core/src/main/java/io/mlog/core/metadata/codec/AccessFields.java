@@ -8,14 +8,15 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * A list of edits of users, ACLs and quotas as bytes: for each a byte with its number, then its
- * fields in the order of the record. Constants are Kafka's numbers, a quota's key is its name.
+ * A list of edits of users, roles, ACLs and quotas as bytes: for each a byte with its number, then
+ * its fields in the order of the record. Constants are Kafka's numbers, a quota's key is its name.
  */
 final class AccessFields {
     private static final int ADD_ACL = 0;
@@ -24,6 +25,8 @@ final class AccessFields {
     private static final int REMOVE_CREDENTIAL = 3;
     private static final int SET_QUOTA = 4;
     private static final int REMOVE_QUOTA = 5;
+    private static final int ADD_MEMBER = 6;
+    private static final int REMOVE_MEMBER = 7;
     private static final int LEAST_BYTES = 6;
 
     private AccessFields() {}
@@ -44,6 +47,8 @@ final class AccessFields {
         switch (edit) {
             case AccessEdit.AddAcl(var acl) -> putAcl(ADD_ACL, acl, out);
             case AccessEdit.RemoveAcl(var acl) -> putAcl(REMOVE_ACL, acl, out);
+            case AccessEdit.AddMember(var member) -> putMember(ADD_MEMBER, member, out);
+            case AccessEdit.RemoveMember(var member) -> putMember(REMOVE_MEMBER, member, out);
             case AccessEdit.SetCredential(var user, var credential) -> {
                 putUser(SET_CREDENTIAL, user, credential.mechanism(), out);
                 out.putBytes(credential.salt());
@@ -73,6 +78,12 @@ final class AccessFields {
         out.putByte(acl.allow() ? 1 : 0);
     }
 
+    private static void putMember(int number, RoleMember member, FieldWriter out) {
+        out.putByte(number);
+        out.putText(member.role());
+        out.putText(member.member());
+    }
+
     private static void putUser(
             int number, String user, ScramMechanism mechanism, FieldWriter out) {
         out.putByte(number);
@@ -92,6 +103,10 @@ final class AccessFields {
         return switch (number) {
             case ADD_ACL -> new AccessEdit.AddAcl(takeAcl(in));
             case REMOVE_ACL -> new AccessEdit.RemoveAcl(takeAcl(in));
+            case ADD_MEMBER ->
+                    new AccessEdit.AddMember(new RoleMember(in.takeText(), in.takeText()));
+            case REMOVE_MEMBER ->
+                    new AccessEdit.RemoveMember(new RoleMember(in.takeText(), in.takeText()));
             case SET_CREDENTIAL ->
                     new AccessEdit.SetCredential(
                             in.takeText(),

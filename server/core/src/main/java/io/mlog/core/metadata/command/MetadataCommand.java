@@ -534,7 +534,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {}
 
     /**
-     * Changes users, ACLs and quotas.
+     * Changes users, roles, ACLs and quotas.
      *
      * @param onlyWithoutUsers changes nothing when there is a user: for the first one
      */
@@ -542,6 +542,13 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {
         public ChangeAccess {
             edits = List.copyOf(edits);
+        }
+
+        /** The lowest metadata version whose brokers can read this command. */
+        public int level() {
+            return edits.stream().anyMatch(AccessEdit::namesGroupOrRole)
+                    ? MetadataLevel.GROUPS_AND_ROLES
+                    : MetadataLevel.SECURITY;
         }
     }
 

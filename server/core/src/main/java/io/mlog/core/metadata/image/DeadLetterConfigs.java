@@ -1,9 +1,12 @@
 package io.mlog.core.metadata.image;
 
+import io.mlog.core.access.UserGroups;
+import io.mlog.model.Principals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Reads the group configs that make the broker write dead letters.
@@ -17,15 +20,26 @@ public record DeadLetterConfigs(Map<String, String> stored) {
     public static final List<String> NAMES = List.of(TOPIC, COPY);
 
     /** The user who set a config, and whose permissions the dead letters need. */
-    public record Author(String principal, String host) {
-        /** The stored form: the IP address, a space and the principal. */
+    public record Author(UserGroups user, String host) {
+        /**
+         * The stored form: a line for each group, and then the IP address, a space and the
+         * principal.
+         */
         public String text() {
-            return host + " " + principal;
+            return user.groups().stream().map(group -> group + "\n").collect(Collectors.joining())
+                    + host
+                    + " "
+                    + user.principal();
         }
 
         private static Author parse(String text) {
-            int space = text.indexOf(' ');
-            return new Author(text.substring(space + 1), text.substring(0, Math.max(0, space)));
+            List<String> groups = text.lines().takeWhile(Principals::isGroup).toList();
+            String rest =
+                    text.substring(groups.stream().mapToInt(group -> group.length() + 1).sum());
+            int space = rest.indexOf(' ');
+            return new Author(
+                    new UserGroups(rest.substring(space + 1), groups),
+                    rest.substring(0, Math.max(0, space)));
         }
     }
 
@@ -56,6 +70,12 @@ public record DeadLetterConfigs(Map<String, String> stored) {
     /** Empty if an administrator set the config, or if it is older than metadata version 11. */
     public Optional<Author> author(String name) {
         return Optional.ofNullable(stored.get(authorEntry(name))).map(Author::parse);
+    }
+
+    public boolean hasAuthorWithGroups() {
+        return NAMES.stream()
+                .flatMap(name -> author(name).stream())
+                .anyMatch(author -> !author.user().groups().isEmpty());
     }
 
     /** The name of the entry that holds the author of a config. */

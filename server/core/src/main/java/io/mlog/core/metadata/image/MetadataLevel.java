@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * <tr><td>10</td><td>tiered storage: remote logs, and restoring a cluster</td></tr>
  * <tr><td>11</td><td>safeguards against operator mistakes; cluster defaults; a min ISR above the
  * replication factor; cluster links</td></tr>
- * <tr><td>12</td><td>deletions can be undone; protected topics; two fences on Kafka</td></tr>
+ * <tr><td>12</td><td>deletions can be undone; protected topics; two fences on Kafka; groups and roles; links with OAuth</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -93,6 +93,15 @@ public final class MetadataLevel {
      * From this level on a cutover can fence a topic on Kafka with both an ACL and a size limit.
      */
     public static final int DOUBLE_FENCES = 12;
+
+    /**
+     * From this level on the metadata has roles, and ACLs and the authors of dead letters can name
+     * groups.
+     */
+    public static final int GROUPS_AND_ROLES = 12;
+
+    /** From this level on a link can authenticate with OAuth. */
+    public static final int OAUTH_LINKS = 12;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

@@ -35,6 +35,12 @@ public final class MetadataLimits {
     /** Most ACLs. */
     public static final int ACLS = 50_000;
 
+    /** Most members of all roles together. */
+    public static final int ROLE_MEMBERS = 50_000;
+
+    /** Longest author of a dead-letter config, with the author's groups, in characters. */
+    public static final int AUTHOR_LENGTH = 128 * 1024;
+
     /** Most cluster links. */
     public static final int LINKS = 16;
 
