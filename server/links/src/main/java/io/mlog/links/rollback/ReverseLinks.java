@@ -14,6 +14,7 @@ import io.mlog.links.setup.LinkDefinitions;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.SourcePermissions;
 import io.mlog.links.source.SourceProperties;
+import io.mlog.links.source.Sources;
 import io.mlog.links.sync.GroupSync;
 import io.mlog.links.sync.SourceGroups;
 import io.mlog.model.ErrorCode;
@@ -103,8 +104,7 @@ public record ReverseLinks(FeatureContext context, LinkDefinitions definitions, 
                 request.topics().stream()
                         .map(topic -> TopicFences.topic(image, topic.topicId()).name())
                         .toList();
-        try (Source source =
-                new Source(name, from, Optional.empty(), properties, context.memory())) {
+        try (Source source = Sources.create(context, name, from, Optional.empty(), properties)) {
             requireReadable(source, request.sourceClusterId(), topics);
         } catch (MlogException failure) {
             // The usual messages call the sender "the source", which is the receiver for the

@@ -1,11 +1,13 @@
 package io.mlog.links.setup;
 
 import io.mlog.config.SecurityConfig;
+import io.mlog.config.TokenConfig;
 import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.source.Source;
 import io.mlog.links.sync.AccessSync;
 import io.mlog.links.sync.GroupConfigs;
+import io.mlog.model.Principals;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,21 +38,24 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
     private static final int MAX_CHECKED_GROUPS = 500;
     private static final int MAX_LISTED_USERS = 1_000;
     private static final String USER = "User:";
+    private static final String KERBEROS =
+            "(.*\\.)?sasl\\.enabled\\.mechanisms=.*GSSAPI.*|sasl\\.kerberos\\.service\\.name=.+";
 
     /** Patterns for {@code name=value} of a broker config that was set. Kafka hides some values. */
     private static final Map<String, String> UNSUPPORTED =
             Map.of(
-                    "Kerberos (GSSAPI)",
-                            "(.*\\.)?sasl\\.enabled\\.mechanisms=.*GSSAPI.*|sasl\\.kerberos\\.service\\.name=.+",
-                    "delegation tokens", "delegation\\.token\\.(secret|master)\\.key=.*",
+                    "delegation tokens",
+                    "delegation\\.token\\.(secret|master)\\.key=.*",
                     "a custom authorizer",
-                            "authorizer\\.class\\.name=(?!(org\\.apache\\.)?kafka\\.).+",
+                    "authorizer\\.class\\.name=(?!(org\\.apache\\.)?kafka\\.).+",
                     "a custom principal builder",
-                            "principal\\.builder\\.class=(?!org\\.apache\\.kafka\\.).+",
-                    "a quota callback", "client\\.quota\\.callback\\.class=.+",
+                    "principal\\.builder\\.class=(?!org\\.apache\\.kafka\\.).+",
+                    "a quota callback",
+                    "client\\.quota\\.callback\\.class=.+",
                     "a topic or config policy",
-                            "(create\\.topic|alter\\.config)\\.policy\\.class\\.name=.+",
-                    "two-phase commit", "transaction\\.two\\.phase\\.commit\\.enable=true");
+                    "(create\\.topic|alter\\.config)\\.policy\\.class\\.name=.+",
+                    "two-phase commit",
+                    "transaction\\.two\\.phase\\.commit\\.enable=true");
 
     /** Returns whether the source enforces ACLs, and this cluster does not. */
     boolean run() {
@@ -80,7 +85,11 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
         report.optionally("the features in use", () -> checkBrokerConfigs(hasAcls));
         report.optionally(
                 "the ACLs and quotas",
-                () -> report.warnings().addAll(AccessSync.notCopied(source)));
+                () ->
+                        report.warnings()
+                                .addAll(
+                                        AccessSync.notCopied(
+                                                source, context.log().image().level())));
         report.warnings().addAll(new GroupConfigs(source, context.log().image()).warnings());
         if (ProducerIdRange.usesSharedIds(context.log().image())) {
             report.warnings()
@@ -143,6 +152,13 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
     }
 
     private void checkUsers(DescribeAclsResponse acls) {
+        if (context.config().security().oauth().filter(TokenConfig::hasGroups).isEmpty()
+                && DescribeAclsResponse.aclBindings(acls.acls()).stream()
+                        .anyMatch(acl -> Principals.isGroup(acl.entry().principal()))) {
+            report.warnings()
+                    .add(
+                            "the source's ACLs name groups, but no user has a group in this cluster, so not even their denials apply: set oauth-groups-claim");
+        }
         Set<String> scram =
                 new HashSet<>(
                         source.await(
@@ -206,6 +222,12 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
                                         .anyMatch(it -> it.toString().matches(feature.getValue())))
                         .map(Map.Entry::getKey)
                         .toList());
+        if (context.config().security().kerberos().isEmpty()
+                && set.entrySet().stream().anyMatch(it -> it.toString().matches(KERBEROS))) {
+            report.warnings()
+                    .add(
+                            "the source offers Kerberos (GSSAPI), but this cluster does not: set kerberos-keytab and kerberos-principal before its clients move");
+        }
         String there = set.getOrDefault("allow.everyone.if.no.acl.found", "false");
         String here = Boolean.toString(context.config().security().allowEveryoneIfNoAclFound());
         if (hasAcls && !there.equalsIgnoreCase(here)) {

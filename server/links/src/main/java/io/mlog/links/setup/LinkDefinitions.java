@@ -40,7 +40,7 @@ public record LinkDefinitions(FeatureContext context, Sources sources, TopicSync
         SourceProperties properties = new SourceProperties(request.properties());
         List<HostPort> from = addresses(request.from());
         try (Source source =
-                new Source(request.name(), from, Optional.empty(), properties, context.memory())) {
+                Sources.create(context, request.name(), from, Optional.empty(), properties)) {
             Link link =
                     new Link(
                             request.name(),
@@ -194,21 +194,21 @@ public record LinkDefinitions(FeatureContext context, Sources sources, TopicSync
         if (!moves && !selects && given.isEmpty()) {
             return List.of();
         }
-        if (moves && given.isEmpty() && link.properties().containsKey(SourceProperties.USER)) {
+        if (moves && given.isEmpty() && link.properties().containsKey(SourceProperties.MECHANISM)) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "the stored password of link %s is not sent to a new address: add --source-config"
+                    "the stored password or token of link %s is not sent to a new address: add --source-config"
                             .formatted(link.name()));
         }
         List<String> changes = new ArrayList<>();
         ReportDraft report = new ReportDraft();
         try (Source source =
-                new Source(
+                Sources.create(
+                        context,
                         next.name(),
                         next.bootstrap(),
                         Optional.of(next.sourceClusterId()),
-                        given.orElseGet(() -> sources.propertiesOf(link)),
-                        context.memory())) {
+                        given.orElseGet(() -> sources.propertiesOf(link)))) {
             TopicChecks checks = new TopicChecks(context, next, source, report);
             if (moves || given.isPresent()) {
                 checkKey(source.properties(), report);

@@ -96,7 +96,12 @@ public final class Source implements AutoCloseable {
         this.clusterId = clusterId;
         this.properties = properties;
         this.memory = memory;
-        this.clients = new SourceClients(clientProperties());
+        this.clients =
+                new SourceClients(
+                        clientProperties(),
+                        properties
+                                .find(SourceProperties.TOKEN_ENDPOINT)
+                                .map(_ -> new SourceTokens(properties)));
     }
 
     /**

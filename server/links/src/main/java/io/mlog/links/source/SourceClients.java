@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.security.auth.Subject;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
@@ -58,8 +59,10 @@ final class SourceClients {
     private final AdminClientConfig config;
     private final String clientId;
     private final LogContext logContext;
+    private final Optional<SourceTokens> tokens;
 
-    SourceClients(Map<String, Object> properties) {
+    SourceClients(Map<String, Object> properties, Optional<SourceTokens> tokens) {
+        this.tokens = tokens;
         // Only a subclass can turn off the logging of all values.
         this.config = new AdminClientConfig(properties, false) {};
         this.clientId = config.getString(AdminClientConfig.CLIENT_ID_CONFIG);
@@ -209,7 +212,13 @@ final class SourceClients {
                             TransportLayer transport,
                             Subject subject) {
                         return super.buildClientAuthenticator(
-                                configs, handler, id, host, principal, limited(transport), subject);
+                                configs,
+                                tokens.isPresent() ? tokens.get() : handler,
+                                id,
+                                host,
+                                principal,
+                                limited(transport),
+                                subject);
                     }
                 };
         channels.configure(config.values());

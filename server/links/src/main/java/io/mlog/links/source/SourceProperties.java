@@ -2,6 +2,7 @@ package io.mlog.links.source;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.protocol.tls.Pem;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.apache.kafka.common.security.authenticator.DefaultLogin;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
@@ -30,6 +32,15 @@ public record SourceProperties(Map<String, String> values) {
     public static final String KEY = "ssl.keystore.key";
     public static final String HOST_VERIFICATION = "ssl.endpoint.identification.algorithm";
 
+    public static final String TOKEN_ENDPOINT = "sasl.oauthbearer.token.endpoint.url";
+
+    static final String EXTENSIONS = "sasl.oauthbearer.extensions";
+
+    private static final String OAUTHBEARER = "OAUTHBEARER";
+    private static final String CLIENT_ID = "sasl.oauthbearer.client.id";
+    private static final String CLIENT_SECRET = "sasl.oauthbearer.client.secret";
+    private static final String ENDPOINT_CAS = "https.ca.pem";
+
     private static final List<String> ALLOWED =
             List.of(
                     PROTOCOL,
@@ -41,8 +52,16 @@ public record SourceProperties(Map<String, String> values) {
                     KEY,
                     HOST_VERIFICATION,
                     "ssl.enabled.protocols",
-                    "ssl.cipher.suites");
-    private static final List<String> SECRET = List.of(PASSWORD, KEY);
+                    "ssl.cipher.suites",
+                    TOKEN_ENDPOINT,
+                    CLIENT_ID,
+                    CLIENT_SECRET,
+                    "sasl.oauthbearer.scope",
+                    "sasl.oauthbearer.audience",
+                    "sasl.oauthbearer.header.urlencode",
+                    EXTENSIONS,
+                    ENDPOINT_CAS);
+    private static final List<String> SECRET = List.of(PASSWORD, CLIENT_SECRET, KEY);
 
     /**
      * @throws MlogException INVALID_CONFIG
@@ -70,12 +89,30 @@ public record SourceProperties(Map<String, String> values) {
                     values.getOrDefault(MECHANISM, ""),
                     "PLAIN",
                     "SCRAM-SHA-256",
-                    "SCRAM-SHA-512");
-            for (String name : List.of(USER, PASSWORD)) {
+                    "SCRAM-SHA-512",
+                    OAUTHBEARER);
+            boolean oauth = OAUTHBEARER.equals(values.get(MECHANISM));
+            for (String name :
+                    oauth
+                            ? List.of(TOKEN_ENDPOINT, CLIENT_ID, CLIENT_SECRET)
+                            : List.of(USER, PASSWORD)) {
                 require(!values.getOrDefault(name, "").isEmpty(), protocol + " requires " + name);
             }
+            for (String name : values.keySet()) {
+                require(
+                        oauth ? !name.equals(USER) && !name.equals(PASSWORD) : !isOfOauth(name),
+                        "%s has no effect with this %s: correct one of them"
+                                .formatted(name, MECHANISM));
+            }
+            require(
+                    !oauth || ProviderHttp.isSecure(values.getOrDefault(TOKEN_ENDPOINT, "")),
+                    TOKEN_ENDPOINT + " must be an https URL");
+            require(
+                    values.getOrDefault(EXTENSIONS, "a=b")
+                            .matches("[A-Za-z]+=[ -+\\--~]+(, *[A-Za-z]+=[ -+\\--~]+){0,20}"),
+                    EXTENSIONS + " must have the form NAME=VALUE,NAME=VALUE");
         }
-        for (String name : List.of(TRUSTED, CHAIN)) {
+        for (String name : List.of(TRUSTED, CHAIN, ENDPOINT_CAS)) {
             require(
                     !values.getOrDefault(name, "").contains("PRIVATE KEY"),
                     "%s contains a private key: put the key only into %s, which is stored encrypted"
@@ -87,6 +124,10 @@ public record SourceProperties(Map<String, String> values) {
         require(
                 values.getOrDefault(HOST_VERIFICATION, "").matches("(?i)(https)?"),
                 HOST_VERIFICATION + " must be https or empty");
+    }
+
+    private static boolean isOfOauth(String name) {
+        return name.startsWith("sasl.oauthbearer.") || name.equals(ENDPOINT_CAS);
     }
 
     public Optional<String> find(String name) {
@@ -104,7 +145,7 @@ public record SourceProperties(Map<String, String> values) {
         return rest;
     }
 
-    /** The password and the private key, if they are set. */
+    /** The password, the client secret and the private key, if they are set. */
     public Map<String, String> secrets() {
         Map<String, String> secrets = new TreeMap<>(values);
         secrets.keySet().retainAll(SECRET);
@@ -120,7 +161,13 @@ public record SourceProperties(Map<String, String> values) {
         Map<String, Object> kafka = new HashMap<>(values);
         kafka.remove(USER);
         kafka.remove(PASSWORD);
-        if (protocol().startsWith("SASL")) {
+        kafka.keySet().removeIf(SourceProperties::isOfOauth);
+        if (values.containsKey(TOKEN_ENDPOINT)) {
+            // SourceTokens supplies the token. This module and this login do nothing, and start no
+            // thread.
+            kafka.put("sasl.jaas.config", PlainLoginModule.class.getName() + " required;");
+            kafka.put("sasl.login.class", DefaultLogin.class);
+        } else if (protocol().startsWith("SASL")) {
             Class<?> module =
                     "PLAIN".equals(values.get(MECHANISM))
                             ? PlainLoginModule.class

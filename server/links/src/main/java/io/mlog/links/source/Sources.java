@@ -1,10 +1,14 @@
 package io.mlog.links.source;
 
+import io.mlog.config.IdentitySettings;
 import io.mlog.config.Secret;
 import io.mlog.core.metadata.image.Link;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.services.text.Redaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,18 +58,53 @@ public final class Sources implements AutoCloseable {
             source = previous.source;
         } else {
             source =
-                    new Source(
+                    create(
+                            context,
                             current.name(),
                             current.bootstrap(),
                             Optional.of(current.sourceClusterId()),
-                            properties,
-                            context.memory());
+                            properties);
             if (previous != null) {
                 previous.source.close();
             }
         }
         opened.put(link.name(), new Opened(current, source));
         return source;
+    }
+
+    /**
+     * A new source, which the caller closes.
+     *
+     * @throws MlogException if the properties name a token endpoint that this broker may not use
+     */
+    public static Source create(
+            FeatureContext context,
+            String name,
+            List<HostPort> addresses,
+            Optional<String> clusterId,
+            SourceProperties properties) {
+        properties
+                .find(SourceProperties.TOKEN_ENDPOINT)
+                .ifPresent(url -> {
+                    if (!context.config()
+                            .settings()
+                            .find(IdentitySettings.LINK_TOKEN_ENDPOINTS)
+                            .orElse(List.of())
+                            .contains(url)) {
+                        throw new MlogException(
+                                ErrorCode.INVALID_CONFIG,
+                                "links may not use the token endpoint %s: add it to the setting link-token-endpoints on every broker"
+                                        .formatted(Redaction.ofUrl(url)));
+                    }
+                    int level = context.log().image().level();
+                    if (level < MetadataLevel.OAUTH_LINKS) {
+                        throw new MlogException(
+                                ErrorCode.UNSUPPORTED_VERSION,
+                                "a link with OAuth needs metadata version %d, but the cluster is at metadata version %d: upgrade every broker"
+                                        .formatted(MetadataLevel.OAUTH_LINKS, level));
+                    }
+                });
+        return new Source(name, addresses, clusterId, properties, context.memory());
     }
 
     /** The link's properties with its decrypted secrets. */

@@ -1,6 +1,7 @@
 package io.mlog.links.sync;
 
 import io.mlog.core.access.AccessEdit;
+import io.mlog.core.access.UserGroups;
 import io.mlog.core.links.AccessCopy;
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.image.Link;
@@ -36,8 +37,8 @@ public final class AccessSync implements LinkTask {
     }
 
     /** Sentences about the source's ACLs and quotas that would not be copied. Blocks. */
-    public static List<String> notCopied(Source source) {
-        SourceAccess access = new SourceAccess(source);
+    public static List<String> notCopied(Source source, int metadataVersion) {
+        SourceAccess access = new SourceAccess(source, metadataVersion);
         access.acls();
         access.quotas();
         return access.unsupported();
@@ -58,7 +59,7 @@ public final class AccessSync implements LinkTask {
         MetadataImage before = context.log().image();
         Source source = sources.of(link);
         source.checkClusterId();
-        SourceAccess access = new SourceAccess(source);
+        SourceAccess access = new SourceAccess(source, before.level());
         access.acls()
                 .ifPresent(acls -> {
                     // A cutover may have set or lifted its fence during the read.
@@ -97,7 +98,7 @@ public final class AccessSync implements LinkTask {
     }
 
     private void apply(String link, List<AccessEdit> edits) {
-        Caller broker = context.callers().caller(Principals.NODE, "127.0.0.1");
+        Caller broker = context.callers().caller(UserGroups.of(Principals.NODE), "127.0.0.1");
         for (int from = 0; from < edits.size(); from += MetadataLimits.CHANGES_AT_ONCE) {
             List<AccessEdit> some =
                     edits.subList(
@@ -120,8 +121,11 @@ public final class AccessSync implements LinkTask {
                     broker.changed(
                             "remove",
                             "quota %s of %s%s".formatted(key.kafkaName(), entity, origin));
-            case AccessEdit.SetCredential _, AccessEdit.RemoveCredential _ ->
-                    throw new IllegalArgumentException("a link copies no users");
+            case AccessEdit.SetCredential _,
+                    AccessEdit.RemoveCredential _,
+                    AccessEdit.AddMember _,
+                    AccessEdit.RemoveMember _ ->
+                    throw new IllegalArgumentException("a link copies no users and no roles");
         }
     }
 

@@ -2,10 +2,13 @@ package io.mlog.links.sync;
 
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.kafka.security.KafkaAcls;
 import io.mlog.links.source.Source;
 import io.mlog.model.Acl;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import java.util.ArrayList;
@@ -28,10 +31,12 @@ import org.apache.kafka.common.requests.CreateAclsRequest;
 /** Reads the ACLs and quotas of a source once. One thread; blocks. */
 final class SourceAccess {
     private final Source source;
+    private final int metadataVersion;
     private final Set<String> unsupported = new TreeSet<>();
     private boolean omitsDenial;
 
-    SourceAccess(Source source) {
+    SourceAccess(Source source, int metadataVersion) {
+        this.metadataVersion = metadataVersion;
         this.source = source;
     }
 
@@ -42,6 +47,7 @@ final class SourceAccess {
                     Set<Acl> acls = new TreeSet<>();
                     for (AclBinding each : bindings) {
                         try {
+                            requireCopyable(each.entry().principal());
                             acls.add(KafkaAcls.of(CreateAclsRequest.aclCreation(each)));
                         } catch (MlogException e) {
                             omitsDenial |= each.entry().permissionType() == AclPermissionType.DENY;
@@ -58,6 +64,19 @@ final class SourceAccess {
                     }
                     return acls;
                 });
+    }
+
+    private void requireCopyable(String principal) {
+        if (principal.matches("(?s)(Redpanda)?Role:.*")) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "Kafka's protocol cannot list the members of a role");
+        }
+        if (Principals.isGroup(principal) && metadataVersion < MetadataLevel.GROUPS_AND_ROLES) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "groups need metadata version " + MetadataLevel.GROUPS_AND_ROLES);
+        }
     }
 
     /** Empty if the source does not support quotas. */

@@ -9,6 +9,7 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.TestIssuer;
 import io.mlog.protocol.tls.CertifiedKey;
 import io.mlog.protocol.tls.KeyFile;
 import io.mlog.scale.Scale;
@@ -34,6 +35,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -120,6 +123,96 @@ final class SecuredSourceTest {
         }
     }
 
+    @Test
+    void aLinkRequestsTokensOnlyFromAnAllowedEndpoint() throws Exception {
+        try (TestIssuer issuer = new TestIssuer();
+                ApacheKafka kafka =
+                        ApacheKafka.in(dir.resolve("kafka"))
+                                .authorizer()
+                                .settings(
+                                        "sasl.enabled.mechanisms=OAUTHBEARER",
+                                        "super.users=User:ANONYMOUS;User:link",
+                                        "connections.max.reauth.ms=2000",
+                                        "listener.name.sasl.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=unused;")
+                                .start();
+                BrokerProcess broker =
+                        BrokerProcess.in(dir.resolve("mlog/data"))
+                                .flag(
+                                        "--link-token-endpoints=" + issuer.url() + "/token",
+                                        "--log-level=debug");
+                Site source = Site.at(kafka.address());
+                Site target = Site.at(broker.address())) {
+            broker.start();
+            source.createTopic("orders", 1);
+            source.produce("orders", 0, 5);
+            // Kafka's default validator accepts only tokens without a signature.
+            String token =
+                    Stream.of("{\"alg\":\"none\"}", "{\"sub\":\"link\",\"exp\":4000000000}")
+                            .map(part ->
+                                    Base64.getUrlEncoder()
+                                                    .withoutPadding()
+                                                    .encodeToString(
+                                                            part.getBytes(StandardCharsets.UTF_8))
+                                            + ".")
+                            .collect(Collectors.joining());
+            secrets.add(token);
+            AtomicInteger requests = new AtomicInteger();
+            issuer.grants =
+                    form -> {
+                        requests.incrementAndGet();
+                        return "read all".equals(form.get("scope"))
+                                ? Map.of("access_token", token, "expires_in", 2)
+                                : Map.of("status", 400, "error", "invalid_scope");
+                    };
+            Map<String, Object> oauth = kafka.login("link");
+            oauth.putAll(
+                    Map.of(
+                            "sasl.mechanism",
+                            "OAUTHBEARER",
+                            "sasl.login.callback.handler.class",
+                            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler",
+                            "sasl.oauthbearer.token.endpoint.url",
+                            issuer.url() + "/token?other",
+                            "sasl.jaas.config",
+                            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId=link clientSecret=\"%s\";"
+                                    .formatted(PASSWORD)));
+            assertThat(
+                            run(
+                                    target,
+                                    1,
+                                    "link",
+                                    "create",
+                                    "old",
+                                    "--yes",
+                                    "--source-config",
+                                    file(oauth)))
+                    .contains("link-token-endpoints");
+            assertThat(requests).hasValue(0);
+
+            oauth.put("sasl.oauthbearer.token.endpoint.url", issuer.url() + "/token");
+            assertThat(
+                            run(
+                                    target,
+                                    1,
+                                    "link",
+                                    "create",
+                                    "old",
+                                    "--yes",
+                                    "--source-config",
+                                    file(oauth)))
+                    .contains("invalid_scope");
+
+            oauth.put("sasl.oauthbearer.scope", "read all");
+            run(target, 0, "link", "create", "old", "--yes", "--source-config", file(oauth));
+            target.assertCopy(source, "orders");
+            int before = requests.get();
+            Await.until(Site.LIMIT, "a new token", () -> requests.get() > before);
+            assertCopies(source, target);
+            run(target, 0, "link", "describe", "old", "--output", "json");
+            assertThat(printed + broker.output()).doesNotContain(secrets);
+        }
+    }
+
     static IntStream targetSizes() {
         return IntStream.of(3).limit(Scale.of(0, 1));
     }
@@ -203,10 +296,7 @@ final class SecuredSourceTest {
                                 "security.protocol",
                                 "SASL_PLAINTEXT",
                                 "uses security.protocol=SASL_PLAINTEXT"),
-                        List.of(
-                                "sasl.mechanism",
-                                "OAUTHBEARER",
-                                "cannot authenticate with a token"))) {
+                        List.of("sasl.mechanism", "OAUTHBEARER", "token.endpoint.url"))) {
             Map<String, Object> wrong = new HashMap<>(scram);
             wrong.put(mistake.get(0), mistake.get(1));
             assertThat(run(target, 1, "link", "create", "old", "--source-config", file(wrong)))

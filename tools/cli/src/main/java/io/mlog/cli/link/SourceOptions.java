@@ -105,7 +105,7 @@ final class SourceOptions {
             Optional<ClientSettings> settings, ConnectionConfig target) {
         Map<String, String> properties =
                 settings.map(ClientSettings::linkProperties).orElse(Map.of());
-        if ((properties.containsKey("sasl.password") || properties.containsKey("ssl.keystore.key"))
+        if ((properties.containsKey("sasl.mechanism") || properties.containsKey("ssl.keystore.key"))
                 && target.tls().isEmpty()
                 && !target.addresses().stream()
                         .allMatch(it -> it.host().matches("localhost|127\\.[\\d.]+|::1"))) {
