@@ -136,7 +136,7 @@ public final class BrokerServer implements AutoCloseable {
                         MemoryBudget.forHeap(host.heapBytes()),
                         host.offHeapBytes(),
                         workers.coalescing("mlog-memory", Workers.OnFailure.STOP_BROKER));
-        security = undo.begun(new Security(config, workers));
+        security = undo.begun(new Security(config, workers, memory));
         certificates =
                 config.security()
                         .tls()

@@ -26,6 +26,7 @@ import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.replica.Replication;
 import io.mlog.broker.security.MisspelledPrincipals;
+import io.mlog.broker.security.ProviderFindings;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.IsrProposalSender;
@@ -355,6 +356,7 @@ final class BrokerStart {
         features.add(new KeptUpkeep(broker));
         features.add(new Undeletions(broker, features.service(KeptFiles.class)));
         features.add(new MisspelledPrincipals(given.security()));
+        features.add(new ProviderFindings(given.security()));
         features.add(new History(broker, given.requests(), groups));
     }
 

@@ -14,6 +14,7 @@ import io.mlog.broker.topics.Reconciler;
 import io.mlog.broker.topics.StoredConfigs;
 import io.mlog.config.BrokerConfigs;
 import io.mlog.config.Settings;
+import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.groups.ConsumerGroups;
@@ -52,7 +53,9 @@ final class ServiceAssembly {
 
     /** Waits for the first attempt of each; further attempts run in the background. */
     void createConfiguredUsersAndTopics() {
-        Caller node = broker.callers().caller(Principals.NODE, broker.config().node().nodeId());
+        Caller node =
+                broker.callers()
+                        .caller(UserGroups.of(Principals.NODE), broker.config().node().nodeId());
         access.createFirstUser(node, broker.timer()).join();
         access.setConfiguredUsers(node, broker.timer()).join();
         new InitialTopics(broker.clientTopics(), broker.timer())

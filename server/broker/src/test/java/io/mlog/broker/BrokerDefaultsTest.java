@@ -260,7 +260,8 @@ class BrokerDefaultsTest {
                                                             "127.0.0.1",
                                                             Operation.READ,
                                                             ResourceType.TOPIC,
-                                                            "t"))
+                                                            "t"),
+                                                    List.of())
                                             .cause()
                                     == AccessDecision.Cause.SUPER_USER)
                     .containsExactly(upgraded ? "User:bob" : "User:admin");

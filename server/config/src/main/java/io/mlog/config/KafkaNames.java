@@ -119,6 +119,8 @@ final class KafkaNames {
             case "ssl.truststore.password" -> rename(SecuritySettings.TLS_CA_PASSWORD);
             case "sasl.oauthbearer.jwks.endpoint.url" -> rename(SecuritySettings.OAUTH_KEYS);
             case "sasl.oauthbearer.expected.issuer" -> rename(SecuritySettings.OAUTH_ISSUER);
+            case "sasl.kerberos.principal.to.local.rules" ->
+                    rename(IdentitySettings.KERBEROS_RULES);
             case "sasl.oauthbearer.expected.audience" -> rename(SecuritySettings.OAUTH_AUDIENCE);
             case "security.inter.broker.protocol", "inter.broker.listener.name" ->
                     "remove it; brokers connect to rpc-port, which the settings tls and login protect";

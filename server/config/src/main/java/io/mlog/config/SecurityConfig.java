@@ -1,8 +1,6 @@
 package io.mlog.config;
 
 import io.mlog.model.Principals;
-import io.mlog.services.text.Redaction;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +28,8 @@ public record SecurityConfig(
         boolean plainWithoutTls,
         Optional<FirstUser> firstUser,
         Map<String, Secret> users,
-        Optional<OAuth> oauth,
+        Optional<TokenConfig> oauth,
+        Optional<Kerberos> kerberos,
         Acls acls,
         boolean allowEveryoneIfNoAclFound,
         Set<String> superUsers,
@@ -76,13 +75,8 @@ public record SecurityConfig(
     /** The user that a cluster without users gets. */
     public record FirstUser(String name, SettingFile password) {}
 
-    /** Whose tokens are taken; {@code keys} is a path or a URL. */
-    public record OAuth(
-            String keys,
-            Optional<SettingFile> ca,
-            String issuer,
-            String audience,
-            String principalClaim) {}
+    /** The broker's Kerberos identity, and the rules for the names of clients. */
+    public record Kerberos(SettingFile keytab, String principal, String rules) {}
 
     /** The rules for connections through a listener; those of the client port for any other. */
     public ConnectionRules rulesOf(String listener) {
@@ -127,7 +121,8 @@ public record SecurityConfig(
                                         .flatMap(given ->
                                                 Stream.of(given, Principals.normalized(given))))
                         .collect(Collectors.toUnmodifiableSet());
-        Optional<OAuth> oauth = oauth(values);
+        Optional<TokenConfig> oauth = TokenConfig.from(values);
+        Optional<Kerberos> kerberos = kerberos(values);
         refuseIf(
                 clientPort.login() != Demand.OFF && values.find(Settings.CLUSTER_KEY).isEmpty(),
                 (values.of(SecuritySettings.LOGIN) == Demand.OFF
@@ -139,8 +134,9 @@ public record SecurityConfig(
                         && (acls != Acls.OFF
                                 || first.isPresent()
                                 || !users.isEmpty()
-                                || oauth.isPresent()),
-                "acls, bootstrap-user, jaas-users and oauth-keys have no effect while login is off: set login to required or optional");
+                                || oauth.isPresent()
+                                || kerberos.isPresent()),
+                "acls, bootstrap-user, jaas-users, oauth-issuer, kubernetes-audience and kerberos-keytab have no effect while login is off: set login to required or optional");
         refuseIf(
                 acls == Acls.ON && superUsers.isEmpty() && !allowEveryone,
                 "with acls=on, no user would be allowed to add an ACL: set bootstrap-user or super-users");
@@ -153,6 +149,7 @@ public record SecurityConfig(
                 first,
                 users,
                 oauth,
+                kerberos,
                 acls,
                 allowEveryone && acls != Acls.OFF,
                 superUsers,
@@ -234,7 +231,7 @@ public record SecurityConfig(
         return Optional.empty();
     }
 
-    private static Optional<SettingFile> file(SettingValues values, Setting<String> setting) {
+    static Optional<SettingFile> file(SettingValues values, Setting<String> setting) {
         Optional<String> path = values.find(setting);
         refuseIf(
                 path.filter(text -> text.contains("-----BEGIN")).isPresent(),
@@ -266,44 +263,20 @@ public record SecurityConfig(
         return Map.copyOf(users);
     }
 
-    private static Optional<OAuth> oauth(SettingValues values) {
-        List<String> given =
-                Stream.of(
-                                SecuritySettings.OAUTH_KEYS,
-                                SecuritySettings.OAUTH_ISSUER,
-                                SecuritySettings.OAUTH_AUDIENCE)
-                        .flatMap(setting -> values.find(setting).stream())
-                        .toList();
-        if (given.isEmpty()) {
-            return Optional.empty();
-        }
+    private static Optional<Kerberos> kerberos(SettingValues values) {
+        Optional<String> keytab = values.find(IdentitySettings.KERBEROS_KEYTAB);
+        Optional<String> principal = values.find(IdentitySettings.KERBEROS_PRINCIPAL);
         refuseIf(
-                given.size() < 3,
-                "oauth-keys, oauth-issuer and oauth-audience must be set together: otherwise tokens issued for other services would be accepted");
-        refuseIf(
-                given.get(0).matches("(?i)http://(?!(localhost|127\\.0\\.0\\.1)(:\\d+)?/).*"),
-                "oauth-keys must not be an http URL, because the keys could be replaced in transit: use https or a file");
-        refuseIf(
-                given.get(0).matches("(?i)(?!https?:)\\w+://.*"),
-                "oauth-keys '%s' is invalid: use an https URL or the path of a file"
-                        .formatted(Redaction.ofUrl(given.get(0))));
-        return Optional.of(
-                new OAuth(
-                        oauthKeys(values, given.get(0)),
-                        file(values, SecuritySettings.OAUTH_CA),
-                        given.get(1),
-                        given.get(2),
-                        values.of(SecuritySettings.OAUTH_PRINCIPAL_CLAIM)));
+                keytab.isPresent() != principal.isPresent(),
+                "kerberos-keytab and kerberos-principal must be set together");
+        return keytab.map(file ->
+                new Kerberos(
+                        values.fileOf(IdentitySettings.KERBEROS_KEYTAB, file),
+                        principal.orElseThrow(),
+                        values.of(IdentitySettings.KERBEROS_RULES)));
     }
 
-    /** A file in the working directory wins, because release 0.2.0 looked only there. */
-    private static String oauthKeys(SettingValues values, String keys) {
-        return keys.contains("://") || ValueComments.exists(Path.of(""), keys)
-                ? keys
-                : values.fileOf(SecuritySettings.OAUTH_KEYS, keys).path().toString();
-    }
-
-    private static void refuseIf(boolean wrong, String why) {
+    static void refuseIf(boolean wrong, String why) {
         if (wrong) {
             throw new ConfigRefusedException(why);
         }

@@ -109,12 +109,12 @@ public final class SecuritySettings {
                             "\\P{Cc}+",
                             "the path of a file or an https URL",
                             "FILE|URL",
-                            "The JSON Web Key Set (JWKS) used to verify tokens. Enables OAUTHBEARER on ports with authentication, and requires oauth-issuer and oauth-audience.")
+                            "The JSON Web Key Set (JWKS) used to verify tokens. By default, the broker discovers the keys at oauth-issuer.")
                     .with(INHERITED_FILE);
     public static final Setting<String> OAUTH_CA =
             file(
                             "oauth-ca",
-                            "CA certificates used to verify the server at the URL of oauth-keys. A PKCS#12 file must have no password. Defaults to the system's trust store.")
+                            "CA certificates used to verify the identity providers. A PKCS#12 file must have no password. Defaults to the system's trust store.")
                     .with(INHERITED_FILE);
     public static final Setting<String> OAUTH_PRINCIPAL_CLAIM =
             new Setting<>(
@@ -129,7 +129,7 @@ public final class SecuritySettings {
                             "\\P{Cc}+",
                             "any text",
                             "TEXT",
-                            "Required value of a token's iss claim.")
+                            "Required value of a token's iss claim. Enables OAUTHBEARER on ports with authentication, and requires oauth-audience.")
                     .with(CLUSTER_WIDE);
     public static final Setting<String> OAUTH_AUDIENCE =
             text(
@@ -155,8 +155,8 @@ public final class SecuritySettings {
     public static final Setting<String> SUPER_USERS =
             text(
                     "super-users",
-                    "(?!.*,\\s*User:)User:[^;]+(;\\s*User:[^;]+)*;?",
-                    "principals such as User:admin, separated by semicolons",
+                    "(?!.*,\\s*(User|Group):)(User|Group):[^;]+(;\\s*(User|Group):[^;]+)*;?",
+                    "principals such as User:admin or Group:ops, separated by semicolons",
                     "User:NAME;...",
                     "Principals that are allowed every operation, regardless of ACLs.");
     public static final Setting<Secret> METRICS_TOKEN =
@@ -258,7 +258,7 @@ public final class SecuritySettings {
                 meaning);
     }
 
-    private static Setting<Secret> password(String name, String meaning) {
+    static Setting<Secret> password(String name, String meaning) {
         return new Setting<>(
                 name,
                 new ValueKind.Hidden(Pattern.compile(".*"), "any text on one line", "PASSWORD"),
@@ -266,7 +266,7 @@ public final class SecuritySettings {
                 meaning);
     }
 
-    private static Setting<String> text(
+    static Setting<String> text(
             String name, String form, String allowed, String placeholder, String meaning) {
         return new Setting<>(
                 name,

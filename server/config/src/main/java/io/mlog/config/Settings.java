@@ -617,7 +617,8 @@ public final class Settings {
                             ShareSettings.ALL,
                             RemoteSettings.ALL,
                             TieringDefaults.ALL,
-                            SecuritySettings.ALL)
+                            SecuritySettings.ALL,
+                            IdentitySettings.ALL)
                     .flatMap(List::stream)
                     .toList();
 

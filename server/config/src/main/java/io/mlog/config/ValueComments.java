@@ -19,7 +19,11 @@ final class ValueComments {
                     SecuritySettings.PRINCIPAL_MAPPING_RULES,
                     SecuritySettings.OAUTH_ISSUER,
                     SecuritySettings.OAUTH_AUDIENCE,
-                    SecuritySettings.OAUTH_PRINCIPAL_CLAIM);
+                    SecuritySettings.OAUTH_PRINCIPAL_CLAIM,
+                    IdentitySettings.GROUPS_CLAIM,
+                    IdentitySettings.CLIENT_ID,
+                    IdentitySettings.CLI_CLIENT_ID,
+                    IdentitySettings.KUBERNETES_AUDIENCE);
 
     private ValueComments() {}
 

@@ -142,7 +142,13 @@ final class ConfigFileTest {
                         "login=required~oauth-issuer=i~oauth-audience=a~oauth-keys=" + path,
                         "--cluster-key",
                         "k".repeat(22));
-        return SecurityConfig.from(values, List.of()).oauth().orElseThrow().keys();
+        return SecurityConfig.from(values, List.of())
+                .oauth()
+                .orElseThrow()
+                .issuers()
+                .getFirst()
+                .keys()
+                .orElseThrow();
     }
 
     private SettingValues read(String lines, String... flags) {

@@ -219,6 +219,7 @@ final class SettingValuesTest {
                                 + ShareSettings.ALL.size()
                                 + RemoteSettings.ALL.size()
                                 + TieringDefaults.ALL.size()
+                                + IdentitySettings.ALL.size()
                                 + SecuritySettings.ALL.size());
         assertThat(Settings.all()).extracting(Setting::name).doesNotHaveDuplicates();
         for (Setting<?> setting : Settings.all()) {
@@ -248,7 +249,15 @@ final class SettingValuesTest {
                     SecuritySettings.HTTP_ORIGINS,
                     "https://app.test",
                     SecuritySettings.HTTP_URLS,
-                    "https://ops.test/mlog");
+                    "https://ops.test/mlog",
+                    IdentitySettings.OTHER_ISSUERS,
+                    "partner=https://login.test",
+                    IdentitySettings.KUBERNETES_API,
+                    "https://api.test",
+                    IdentitySettings.KERBEROS_PRINCIPAL,
+                    "kafka/log1@TEST",
+                    IdentitySettings.LINK_TOKEN_ENDPOINTS,
+                    "https://login.test/token");
 
     /** A value that is allowed and not the default. */
     private static String anotherValue(Setting<?> setting) {
@@ -308,6 +317,10 @@ final class SettingValuesTest {
             case ValueKind.Hidden hidden when hidden.form().matcher("too short").matches() ->
                     "two\u2028lines";
             case ValueKind.Hidden _ -> "too short";
+            case ValueKind.Repeated<?> many
+                    when many.one() instanceof ValueKind.Name name
+                            && name.form().matcher("non sense").matches() ->
+                    "one,not\tallowed";
             case ValueKind.Repeated<?> many ->
                     many.isSecret() ? "first-key-of-22-characters,short" : "10.1.2.3:1,non sense";
         };

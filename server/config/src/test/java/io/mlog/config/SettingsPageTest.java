@@ -37,7 +37,8 @@ final class SettingsPageTest {
                     entry("encryption", "tls(?!-client).*|cluster-key|sealing|insecure"),
                     entry(
                             "access",
-                            "(login|oauth|tls-client|listener-|principal|plain).*|.*-users?|acls|allow-everyone-.*"),
+                            "(login|tls-client|listener-|principal|plain).*|(?!oauth).*-users?|acls|allow-everyone-.*"),
+                    entry("providers", "(oauth|kubernetes|kerberos|link-token)-.*"),
                     entry("http", "console|http-.*|metrics-token"),
                     entry("logging", "log-.*"));
 

@@ -3,6 +3,7 @@ package io.mlog.inspection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodeRecords;
@@ -102,7 +103,7 @@ final class RecordConversionTest implements SchemaService {
     }
 
     @Override
-    public CompletableFuture<Response> forwarded(Request request, String principal, String host) {
+    public CompletableFuture<Response> forwarded(Request request, UserGroups user, String host) {
         throw new UnsupportedOperationException();
     }
 }

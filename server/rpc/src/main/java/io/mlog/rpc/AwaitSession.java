@@ -209,9 +209,7 @@ final class AwaitSession {
     /** A partition is authorized only when it is added, so no session outlives its permissions. */
     private boolean endIfOutdated(Call call) {
         AccessImage checked = access.get();
-        if (checked == null
-                || call.login().needsRecheck(checked)
-                || !caller.equals(call.caller())) {
+        if (checked == null || call.login().needsRecheck(checked, caller)) {
             close();
         }
         if (closed) {

@@ -9,6 +9,7 @@ import io.mlog.protocol.AcceptCorruption;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DescribeDiagnostics;
+import io.mlog.protocol.ForwardGroups;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ReadReplica;
@@ -100,6 +101,12 @@ public final class JsonRpc implements JsonService, MetricSource {
                                                 repairs.acceptLoss(request)),
                                 response -> response));
         handlers.on(Authenticate.Request.class, JsonRpc::authenticate);
+        handlers.on(
+                ForwardGroups.Request.class,
+                (request, call) -> {
+                    call.login().forwardGroups(request.groups());
+                    call.answer(new ForwardGroups.Response());
+                });
     }
 
     @Override

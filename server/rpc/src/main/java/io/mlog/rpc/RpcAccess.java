@@ -27,6 +27,7 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterLink;
 import io.mlog.protocol.AlterQuota;
 import io.mlog.protocol.AlterResources;
+import io.mlog.protocol.AlterRoles;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.Authenticate;
@@ -49,6 +50,7 @@ import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeBalance;
+import io.mlog.protocol.DescribeCaller;
 import io.mlog.protocol.DescribeClock;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
@@ -64,18 +66,22 @@ import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeQuorum;
 import io.mlog.protocol.DescribeSecurity;
 import io.mlog.protocol.DescribeShareOffsets;
+import io.mlog.protocol.DescribeSignIn;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.EncodeValues;
+import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.FenceTopics;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchOffset;
 import io.mlog.protocol.FindRaftLeader;
 import io.mlog.protocol.FindTopicLeader;
+import io.mlog.protocol.ForwardGroups;
+import io.mlog.protocol.ForwardSchemaChange;
 import io.mlog.protocol.GroupHeartbeat;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.LeaveCluster;
@@ -88,6 +94,7 @@ import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListReassignments;
 import io.mlog.protocol.ListResources;
+import io.mlog.protocol.ListRoles;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.ListTransactions;
 import io.mlog.protocol.ListUsers;
@@ -132,7 +139,7 @@ final class RpcAccess {
     /** Throws the {@link MlogException} that the client gets instead of an answer. */
     static void require(RpcRequest<?> request, Login login) {
         Optional<String> notServed =
-                request instanceof Authenticate.Request
+                request instanceof Authenticate.Request || request instanceof DescribeSignIn.Request
                         ? Optional.empty()
                         : login.refusal(request.type());
         if (notServed.isPresent()) {
@@ -236,12 +243,16 @@ final class RpcAccess {
                     ConfigService.require(caller, DESCRIBE_CONFIGS, owner(r.group()));
             case AlterConfigs.Request r ->
                     ConfigService.require(caller, ALTER_CONFIGS, owner(r.group()));
+            case ExplainAccess.Request r ->
+                    r.principal().ifPresent(_ -> caller.requireCluster(DESCRIBE));
             case ListUsers.Request _,
+                    ListRoles.Request _,
                     ListAcls.Request _,
                     CheckAccess.Request _,
                     DescribeSecurity.Request _ ->
                     caller.requireCluster(DESCRIBE);
-            case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
+            case AlterUser.Request _, AlterRoles.Request _, AlterAcls.Request _ ->
+                    caller.requireCluster(ALTER);
             // The log names every topic, group and user, and contains the audit lines.
             case DescribeDiagnostics.Request _ -> caller.requireCluster(ALTER);
             case ReadReplica.Request _,
@@ -306,9 +317,14 @@ final class RpcAccess {
             // The services check each change.
             case AlterResources.Request _ -> {}
             // The registry checks each subject.
-            case CallSchemaRegistry.Request _ -> {}
+            case CallSchemaRegistry.Request _, ForwardSchemaChange.Request _ -> {}
+            // The login accepts it only from a broker.
+            case ForwardGroups.Request _ -> {}
             // What any client needs to begin.
-            case Authenticate.Request _, FindRaftLeader.Request _ -> {}
+            case Authenticate.Request _,
+                    DescribeSignIn.Request _,
+                    DescribeCaller.Request _,
+                    FindRaftLeader.Request _ -> {}
             // The time is no secret, and a denial would delay the deletions of other brokers.
             case DescribeClock.Request _ -> {}
         }

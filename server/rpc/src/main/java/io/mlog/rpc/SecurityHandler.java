@@ -5,18 +5,25 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterQuota;
+import io.mlog.protocol.AlterRoles;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.CheckAccess;
+import io.mlog.protocol.DescribeCaller;
 import io.mlog.protocol.DescribeSecurity;
+import io.mlog.protocol.DescribeSignIn;
+import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.ListAcls;
 import io.mlog.protocol.ListQuotas;
+import io.mlog.protocol.ListRoles;
 import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.services.AccessDecision;
+import io.mlog.services.Caller;
 import io.mlog.services.SecurityReport;
 import io.mlog.services.SecurityService;
 import java.util.ArrayList;
@@ -24,7 +31,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Lists and changes users, ACLs and quotas, and explains the broker's decisions. */
+/** Lists and changes users, roles, ACLs and quotas, and explains the broker's decisions. */
 final class SecurityHandler {
     private final SecurityService security;
 
@@ -49,28 +56,106 @@ final class SecurityHandler {
                 .on(
                         DescribeSecurity.Request.class,
                         (_, call) -> call.answer(describe(security.report())))
+                .on(
+                        ExplainAccess.Request.class,
+                        (request, call) ->
+                                call.answerWhenDone(
+                                        security.read(), _ -> explain(request, call.caller())))
+                .on(DescribeCaller.Request.class, (_, call) -> call.answer(describe(call.caller())))
+                .on(DescribeSignIn.Request.class, (_, call) -> call.answer(signIn()))
+                .on(
+                        ListRoles.Request.class,
+                        (_, call) ->
+                                call.continueWhenDone(
+                                        security.read(),
+                                        image ->
+                                                call.answerIfRoom(
+                                                        new ListRoles.Response(
+                                                                List.copyOf(image.members())))))
+                .on(AlterRoles.Request.class, this::alterRoles)
                 .on(AlterUser.Request.class, this::alterUser)
                 .on(AlterAcls.Request.class, this::alterAcls)
                 .on(AlterQuota.Request.class, this::alterQuota);
     }
 
     private CheckAccess.Response check(CheckAccess.Request request) {
+        security.requireSpelling(request.principal());
         AccessDecision decision =
                 security.decide(
-                        new SecurityReport.Attempt(
+                        attempt(
                                 request.principal(),
                                 request.host().orElse(""),
                                 request.operation(),
                                 request.resourceType(),
-                                request.resourceType() == ResourceType.CLUSTER
-                                        ? ResourceType.CLUSTER_NAME
-                                        : request.name()));
+                                request.name()),
+                        List.of());
         return new CheckAccess.Response(
                 decision.allowed(),
                 decision.cause().name(),
                 decision.acl(),
                 decision.trial(),
                 decision.sentence());
+    }
+
+    private ExplainAccess.Response explain(ExplainAccess.Request request, Caller caller) {
+        request.principal().ifPresent(security::requireSpelling);
+        request.groups().forEach(security::requireSpelling);
+        boolean own = request.principal().isEmpty();
+        AccessDecision decision =
+                security.decide(
+                        attempt(
+                                request.principal().orElse(caller.principal()),
+                                own ? caller.host() : request.host().orElse(""),
+                                request.operation(),
+                                request.resourceType(),
+                                request.name()),
+                        own ? caller.groups() : request.groups());
+        return new ExplainAccess.Response(
+                decision.allowed(),
+                decision.cause().name(),
+                decision.acl(),
+                decision.trial(),
+                decision.sentence(),
+                decision.groups(),
+                decision.roles());
+    }
+
+    private static SecurityReport.Attempt attempt(
+            String principal, String host, Operation operation, ResourceType type, String name) {
+        return new SecurityReport.Attempt(
+                principal,
+                host,
+                operation,
+                type,
+                type == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : name);
+    }
+
+    private DescribeCaller.Response describe(Caller caller) {
+        AccessDecision decision =
+                security.decide(
+                        attempt(
+                                caller.principal(),
+                                caller.host(),
+                                Operation.ALTER,
+                                ResourceType.CLUSTER,
+                                ""),
+                        caller.groups());
+        return new DescribeCaller.Response(
+                caller.principal(),
+                caller.groups(),
+                decision.roles(),
+                decision.cause() == AccessDecision.Cause.SUPER_USER);
+    }
+
+    private DescribeSignIn.Response signIn() {
+        return security.signInClient()
+                .map(client ->
+                        new DescribeSignIn.Response(
+                                client.issuer(), client.clientId(), client.scopes()))
+                .orElseThrow(() ->
+                        new MlogException(
+                                ErrorCode.RESOURCE_NOT_FOUND,
+                                "this broker has no single sign-on: its operator must set oauth-issuer and oauth-client-id"));
     }
 
     private static DescribeSecurity.Response describe(SecurityReport report) {
@@ -170,6 +255,17 @@ final class SecurityHandler {
         request.remove().forEach(acl -> edits.add(new AccessEdit.RemoveAcl(acl)));
         request.add().forEach(acl -> edits.add(new AccessEdit.AddAcl(acl)));
         change(call, edits, new AlterAcls.Response(security.usesAcls()));
+    }
+
+    private void alterRoles(AlterRoles.Request request, Call call) {
+        List<AccessEdit> edits = new ArrayList<>();
+        request.remove().forEach(member -> edits.add(new AccessEdit.RemoveMember(member)));
+        request.removeAcls().forEach(acl -> edits.add(new AccessEdit.RemoveAcl(acl)));
+        request.add().forEach(member -> edits.add(new AccessEdit.AddMember(member)));
+        request.addAcls().forEach(acl -> edits.add(new AccessEdit.AddAcl(acl)));
+        call.answerWhenDone(
+                security.change(call.caller(), edits, request.validateOnly()),
+                _ -> new AlterRoles.Response(security.usesAcls()));
     }
 
     private void alterQuota(AlterQuota.Request request, Call call) {

@@ -9,6 +9,7 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.ShareFetch;
+import io.mlog.services.Caller;
 import io.mlog.services.Login;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,14 @@ final class WaitingAccess {
     private final RpcRequest<?> request;
     private final Login login;
     private volatile AccessImage checked;
+    private volatile Caller checkedFor;
     private volatile @Nullable MlogException denial;
 
     private WaitingAccess(RpcRequest<?> request, Login login) {
         this.request = request;
         this.login = login;
         this.checked = login.access();
+        this.checkedFor = login.caller();
     }
 
     /** Null for a request that returns no records. Call this before the request's first check. */
@@ -43,11 +46,13 @@ final class WaitingAccess {
 
     /** The error that replaces the response, which is final; null while the request is allowed. */
     @Nullable MlogException denial() {
-        if (denial == null && login.needsRecheck(checked)) {
+        if (denial == null && login.needsRecheck(checked, checkedFor)) {
             AccessImage current = login.access();
+            Caller caller = login.caller();
             try {
                 RpcAccess.require(request, login);
                 checked = current;
+                checkedFor = caller;
             } catch (MlogException denied) {
                 // Retriable, because a client whose session expired during the wait can renew it.
                 denial =

@@ -6,6 +6,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import io.mlog.services.text.ShellWord;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,14 @@ public interface Caller {
 
     /** Such as {@code User:alice}. */
     String principal();
+
+    /**
+     * The groups of the caller's token, as {@code Group:NAME}. Whatever passes the principal on
+     * must pass these too.
+     */
+    default List<String> groups() {
+        return List.of();
+    }
 
     /** What the rules say, also while they are only on trial. */
     boolean isGranted(Operation operation, ResourceType type, String name);
@@ -149,8 +158,17 @@ public interface Caller {
     default MlogException refusal(Operation operation, ResourceType type, String name) {
         return new MlogException(
                 type.refusal(),
-                "%s is not allowed to %s %s; an administrator can add an ACL for that"
-                        .formatted(principal(), operation, resource(type, name)));
+                "%s is not allowed to %s %s; %s"
+                        .formatted(
+                                principal(),
+                                operation,
+                                resource(type, name),
+                                explainDenial(operation, type, name)));
+    }
+
+    /** The second part of a {@link #refusal}. */
+    default String explainDenial(Operation operation, ResourceType type, String name) {
+        return "an administrator can add an ACL for that";
     }
 
     /** The command that grants the caller an operation on a topic. */

@@ -47,7 +47,7 @@ public final class DeadLetterAccess {
         for (String name : DeadLetterConfigs.NAMES) {
             Optional<String> denial =
                     configs.author(name)
-                            .map(author -> callers.caller(author.principal(), author.host()))
+                            .map(author -> callers.caller(author.user(), author.host()))
                             .flatMap(author ->
                                     lack(author, Operation.READ, source, audited)
                                             .or(() ->

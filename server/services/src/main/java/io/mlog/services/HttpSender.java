@@ -2,6 +2,7 @@ package io.mlog.services;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -48,6 +49,11 @@ public record HttpSender(
     /** Such as {@code User:alice}. */
     public String principal() {
         return caller.principal();
+    }
+
+    /** As {@link Caller#groups}. */
+    public List<String> groups() {
+        return caller.groups();
     }
 
     /**

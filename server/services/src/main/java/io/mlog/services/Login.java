@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who is at the other end of one connection, and the SASL exchange that finds it out. The edge
@@ -14,11 +15,15 @@ public interface Login {
     /**
      * The broker's side of a step.
      *
+     * @param token null if the mechanism has no last message of the broker
      * @param lifetimeMs once complete: time within which the client logs in again; 0 for never
      */
-    record Step(ByteBuffer token, boolean complete, long lifetimeMs) {
+    record Step(@Nullable ByteBuffer token, boolean complete, long lifetimeMs) {
         /** A copy of the token. */
         public byte[] bytes() {
+            if (token == null) {
+                return new byte[0];
+            }
             byte[] bytes = new byte[token.remaining()];
             token.duplicate().get(bytes);
             return bytes;
@@ -38,10 +43,11 @@ public interface Login {
     AccessImage access();
 
     /**
-     * Whether a request that was allowed under these users and ACLs must be checked again, because
-     * they have changed or the session has expired. Evaluates no ACL. Any thread.
+     * Whether a request that was allowed for this caller under these users and ACLs must be checked
+     * again, because one of them has changed or the session has expired. Evaluates no ACL. Any
+     * thread.
      */
-    boolean needsRecheck(AccessImage checked);
+    boolean needsRecheck(AccessImage checked, Caller checkedFor);
 
     /** The mechanisms that this connection can use. */
     List<String> mechanisms();
@@ -62,6 +68,13 @@ public interface Login {
      * host.
      */
     void onBehalfOf(String principal, String host);
+
+    /**
+     * Gives groups to the principal on whose behalf a broker has authenticated.
+     *
+     * @throws io.mlog.model.MlogException ILLEGAL_SASL_STATE on any other connection
+     */
+    void forwardGroups(List<String> groups);
 
     /**
      * Takes the client's next token. Throws or fails with {@link io.mlog.model.MlogException}

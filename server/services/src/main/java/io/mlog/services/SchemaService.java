@@ -1,5 +1,6 @@
 package io.mlog.services;
 
+import io.mlog.core.access.UserGroups;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -15,7 +16,7 @@ public interface SchemaService extends RegistryApi {
      * Carries out a change that another broker forwarded, and does not forward it again. Only a
      * broker can act as another principal; for others, the request's own caller applies.
      */
-    CompletableFuture<Response> forwarded(Request request, String principal, String host);
+    CompletableFuture<Response> forwarded(Request request, UserGroups user, String host);
 
     /** Returns a decoder for a short piece of work. It loads nothing before it sees a schema ID. */
     Decoder decoder(String topic, Caller caller);

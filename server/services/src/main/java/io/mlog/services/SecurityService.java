@@ -3,6 +3,7 @@ package io.mlog.services;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The users, ACLs and quotas in the metadata. Any thread; never blocks. */
@@ -28,8 +29,20 @@ public interface SecurityService {
      */
     default void requireSpelling(AccessEdit edit) {}
 
-    /** How this broker would decide an attempt now. Writes no audit line. */
-    AccessDecision decide(SecurityReport.Attempt attempt);
+    /** The same for the principal of an ACL. */
+    default void requireSpelling(String principal) {}
+
+    /**
+     * How this broker would decide the attempt of a principal with these groups now. Writes no
+     * audit line.
+     */
+    AccessDecision decide(SecurityReport.Attempt attempt, List<String> groups);
+
+    /** What {@code mlog login} needs to get a token; empty without single sign-on. */
+    Optional<SignInClient> signInClient();
+
+    /** A public client of an OpenID Connect provider. */
+    record SignInClient(String issuer, String clientId, String scopes) {}
 
     /** This broker's certificates and recent denials. */
     SecurityReport report();

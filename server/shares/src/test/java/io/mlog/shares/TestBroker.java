@@ -1,6 +1,7 @@
 package io.mlog.shares;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.KeptImage;
@@ -158,8 +159,8 @@ public final class TestBroker {
 
     private final class Users implements Callers {
         @Override
-        public Caller caller(String principal, String host) {
-            return new FakeCaller(principal, grants, audit);
+        public Caller caller(UserGroups user, String host) {
+            return new FakeCaller(user.principal(), grants, audit);
         }
 
         @Override

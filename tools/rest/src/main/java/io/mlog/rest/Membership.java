@@ -6,6 +6,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.HttpSender;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,7 @@ final class Membership {
     private int watched;
     private boolean closing;
 
-    record Key(String principal, String group, String topic) {}
+    record Key(String principal, List<String> userGroups, String group, String topic) {}
 
     Membership(Clients clients, EndWatchers watchers, Key key, HttpSender caller) {
         this.clients = clients;

@@ -53,7 +53,8 @@ final class WorkerRoutes implements AutoCloseable {
 
     private synchronized Membership enter(HttpSender caller, ReceiveOptions options) {
         Membership.Key key =
-                new Membership.Key(caller.principal(), options.group(), options.topic());
+                new Membership.Key(
+                        caller.principal(), caller.groups(), options.group(), options.topic());
         Membership present = memberships.get(key);
         if (present != null && present.enter()) {
             return present;

@@ -86,6 +86,20 @@ final class HostNames {
                         || !head.headers().get("sec-fetch-site", "none").equals("none"));
     }
 
+    /** The one of {@code http-urls} that the request names, or else the first. */
+    Optional<String> proxyUrl(RequestHead head) {
+        String host = head.forwarded("host").orElse(head.host());
+        return urls.stream()
+                .filter(url ->
+                        url.origin()
+                                .equals(
+                                        PublicUrl.normalizedOrigin(
+                                                url.origin().split("//", 2)[0] + "//" + host)))
+                .findFirst()
+                .or(() -> urls.stream().findFirst())
+                .map(url -> url.origin() + url.pathPrefix());
+    }
+
     /** The path prefix of {@code http-urls} that a proxy has left in the path, if any. */
     Optional<String> prefixOf(String path) {
         return urls.stream()

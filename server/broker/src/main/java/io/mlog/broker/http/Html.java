@@ -21,8 +21,9 @@ final class Html {
             @media (max-width: 40rem) { th, td { padding: .2rem; font-size: 11px } }
             form { display: grid; gap: 1rem; max-width: 20rem; margin: 15vh auto 0 }
             form * { margin: 0 }
-            input, button { box-sizing: border-box; width: 100%; padding: .5rem; font: inherit; border: 1px solid #888; border-radius: 6px }
-            button { background: #0b6b6b; color: #fff; border: 0 }
+            input, button, .button { box-sizing: border-box; width: 100%; padding: .5rem; font: inherit; border: 1px solid #888; border-radius: 6px }
+            button, .button { background: #0b6b6b; color: #fff; border: 0 }
+            .button, .or { text-align: center; text-decoration: none }
             """;
 
     /** Only our own files run, and no text becomes markup. */

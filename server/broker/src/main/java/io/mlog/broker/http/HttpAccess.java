@@ -5,6 +5,7 @@ import io.mlog.config.ConsoleMode;
 import io.mlog.config.PublicUrl;
 import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.config.SecurityConfig.HttpApi;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
@@ -14,6 +15,7 @@ import io.mlog.services.HttpRoutes;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Decides from its headers whether a request is served. Checks TLS, the origin, the host name, the
@@ -67,13 +69,20 @@ final class HttpAccess {
             return CompletableFuture.completedFuture(new Admitted(logins.anonymous(head), false));
         }
         return logins.authenticate(api, head)
-                .thenApply(who -> {
+                .<Verdict>thenApply(who -> {
                     if (who.isEmpty()) {
                         return new Answered(challenge(api, head));
                     }
                     return api instanceof Page page
                             ? admitToPage(page, head, who.get())
                             : admitToApi(api, head, who.get());
+                })
+                .exceptionally(failure -> {
+                    if (MlogException.causeOf(failure) instanceof MlogException invalid
+                            && invalid.code() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+                        return new Answered(logins.challenge(api, head, "; " + invalid.reason()));
+                    }
+                    throw new CompletionException(MlogException.causeOf(failure));
                 });
     }
 
@@ -206,7 +215,7 @@ final class HttpAccess {
                 Principals.ANONYMOUS,
                 head,
                 api instanceof Page ? "authentication is required" : logins.requirement(api, head));
-        return logins.challenge(api, head);
+        return logins.challenge(api, head, "");
     }
 
     /** Whether brokers authenticate clients, and so can act for a caller's address. */

@@ -3,9 +3,11 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.security.Admission;
+import io.mlog.broker.security.ProviderSession;
 import io.mlog.broker.security.Security;
 import io.mlog.config.SecurityConfig;
 import io.mlog.config.SecurityConfig.Demand;
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.Principals;
 import io.mlog.services.Caller;
 import io.mlog.services.Http.Response;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -42,7 +45,8 @@ final class HttpLogins {
             """
             <form method="post" action="login">
             <h1>Log in to mlog</h1>
-            <label>User <input name="user" autocomplete="username" autocapitalize="off" required autofocus></label>
+            %s
+            <label>User <input name="user" autocomplete="username" autocapitalize="off" required%s></label>
             <label>Password <input name="password" type="password" autocomplete="current-password" required></label>
             <input name="next" type="hidden" value="%s">
             <button>Log in</button>
@@ -54,6 +58,7 @@ final class HttpLogins {
     private final SecurityConfig config;
     private final Sessions sessions;
     private final String nodeId;
+    private final Function<RequestHead, String> ownUrl;
 
     /**
      * The sender of a request, and whether a session has authenticated it.
@@ -66,7 +71,12 @@ final class HttpLogins {
         }
     }
 
-    HttpLogins(Security security, String nodeId) {
+    /**
+     * {@code ownUrl} gives the URL at which a browser reaches the console, without a trailing
+     * slash.
+     */
+    HttpLogins(Security security, String nodeId, Function<RequestHead, String> ownUrl) {
+        this.ownUrl = ownUrl;
         this.nodeId = nodeId;
         this.security = security;
         this.config = security.config();
@@ -79,13 +89,15 @@ final class HttpLogins {
     }
 
     /**
-     * Empty for invalid credentials, and without credentials where authentication is required. Only
-     * pages accept sessions, and only APIs accept bearer tokens.
+     * Empty for invalid credentials, and without credentials where authentication is required.
+     * Fails with SASL_AUTHENTICATION_FAILED for an invalid token. Only pages accept sessions, and
+     * only APIs accept bearer tokens.
      */
     CompletableFuture<Optional<Identity>> authenticate(HttpRoutes.Api api, RequestHead head) {
         if (!usesAuthorization(api, head)) {
-            Optional<Identity> session = api instanceof Page ? bySession(head) : Optional.empty();
-            return CompletableFuture.completedFuture(session.or(() -> byConnection(head)));
+            return api instanceof Page
+                    ? bySession(head).thenApply(session -> session.or(() -> byConnection(head)))
+                    : CompletableFuture.completedFuture(byConnection(head));
         }
         Optional<String> token = head.credentials("Bearer").filter(_ -> takesSecrets(head));
         if (token.isEmpty()) {
@@ -94,7 +106,7 @@ final class HttpLogins {
         return security.verifyToken(token.get(), head.peer().host())
                 .thenApply(user ->
                         user.map(valid ->
-                                expiring(head, valid.name(), valid.lifetimeMs(), () -> true)));
+                                expiring(head, valid.user(), valid.lifetimeMs(), () -> true)));
     }
 
     /**
@@ -108,17 +120,28 @@ final class HttpLogins {
                         : !head.headers().get("authorization", "").isBlank());
     }
 
-    private Optional<Identity> bySession(RequestHead head) {
-        String token = token(head).orElse(null);
-        if (token == null || !hasLogins(head) || !takesSecrets(head)) {
-            return Optional.empty();
+    private CompletableFuture<Optional<Identity>> bySession(RequestHead head) {
+        String token = cookie(head, "").orElse(null);
+        Optional<String> name =
+                token == null || !hasLogins(head) || !takesSecrets(head)
+                        ? Optional.empty()
+                        : sessions.user(token);
+        if (token == null || name.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        return sessions.user(token)
-                .map(user ->
-                        new Identity(
-                                security.caller(Principals.ofUser(user), head.peer().host()),
-                                true,
-                                () -> sessions.user(token).isPresent()));
+        return sessions.signIn(token)
+                .map(ProviderSession::user)
+                .orElseGet(() -> CompletableFuture.completedFuture(name.map(HttpLogins::named)))
+                .thenApply(found ->
+                        found.map(user ->
+                                new Identity(
+                                        security.caller(user, head.peer().host()),
+                                        true,
+                                        () -> sessions.user(token).isPresent())));
+    }
+
+    private static UserGroups named(String user) {
+        return UserGroups.of(Principals.ofUser(user));
     }
 
     /** The user of the client certificate, or the anonymous user where that is allowed. */
@@ -126,7 +149,7 @@ final class HttpLogins {
         Admission admission = security.admission(head.peer());
         return admission
                 .user()
-                .map(user -> expiring(head, user, Long.MAX_VALUE, () -> true))
+                .map(user -> expiring(head, named(user), Long.MAX_VALUE, () -> true))
                 .or(() ->
                         Optional.of(anonymous(head))
                                 .filter(_ -> admission.login() != Demand.REQUIRED));
@@ -143,7 +166,8 @@ final class HttpLogins {
         return security.verifyPassword(parts[0], parts[1], head.peer().host())
                 .thenApply(right ->
                         right
-                                ? Optional.of(expiring(head, parts[0], Long.MAX_VALUE, unchanged))
+                                ? Optional.of(
+                                        expiring(head, named(parts[0]), Long.MAX_VALUE, unchanged))
                                 : Optional.empty());
     }
 
@@ -165,8 +189,10 @@ final class HttpLogins {
     /**
      * The response to a request without valid credentials. It redirects a browser to the login
      * form.
+     *
+     * @param detail appended to the error message
      */
-    Response challenge(HttpRoutes.Api api, RequestHead head) {
+    Response challenge(HttpRoutes.Api api, RequestHead head, String detail) {
         if (security.admission(head.peer()).onlyBrokers()) {
             return api.error(403, requirement(api, head));
         }
@@ -178,7 +204,7 @@ final class HttpLogins {
             return Response.redirect(
                     head.relative("/login?next=" + URLEncoder.encode(head.uri().encoded(), UTF_8)));
         }
-        Response denial = api.error(401, requirement(api, head));
+        Response denial = api.error(401, requirement(api, head) + detail);
         return takesSecrets(head) && !isFromPage(head)
                 ? denial.with("www-authenticate", BASIC)
                 : denial;
@@ -206,16 +232,15 @@ final class HttpLogins {
     }
 
     CompletableFuture<Response> logIn(RequestHead head, String body) {
-        if (!hasLogins(head)) {
-            return Response.redirect(head.relative("/")).now();
+        Optional<Response> early = unlessLoginIsPossible(head);
+        if (early.isPresent()) {
+            return early.get().now();
         }
-        if (!takesSecrets(head)) {
-            return Response.text(403, NEEDS_TLS).now();
-        }
+
         RequestUri fields = head.isPost() ? fieldsOf(body) : head.uri();
-        String next = fields.parameter("next").filter(OWN_PATH.asMatchPredicate()).orElse("/");
+        String next = nextOf(fields);
         if (!head.isPost()) {
-            return form(200, next, "").now();
+            return form(head, 200, next, "").now();
         }
         String user = fields.parameter("user").orElse("");
         var credentials = security.access().credentials(user);
@@ -227,8 +252,26 @@ final class HttpLogins {
                                 ? withSession(
                                         head,
                                         Response.redirect(head.relative(next)),
-                                        sessions.begin(user, holds))
-                                : form(403, next, "Incorrect user name or password."));
+                                        sessions.begin(user, holds),
+                                        false)
+                                : form(head, 403, next, "Incorrect user name or password."));
+    }
+
+    /** The response if this connection cannot begin a session. */
+    Optional<Response> unlessLoginIsPossible(RequestHead head) {
+        if (!hasLogins(head)) {
+            return Optional.of(Response.redirect(head.relative("/")));
+        }
+        return takesSecrets(head) ? Optional.empty() : Optional.of(Response.text(403, NEEDS_TLS));
+    }
+
+    /** The page to open after the login. */
+    static String nextOf(RequestUri fields) {
+        return fields.parameter("next").filter(OWN_PATH.asMatchPredicate()).orElse("/");
+    }
+
+    Sessions sessions() {
+        return sessions;
     }
 
     /** A form that cannot be decoded has no fields. */
@@ -241,32 +284,39 @@ final class HttpLogins {
     }
 
     Response logOut(RequestHead head) {
-        return withSession(head, Response.redirect(head.relative("/")), "");
+        return withSession(head, Response.redirect(head.relative("/")), "", false);
     }
 
-    /** Ends the browser's session and gives it this one; none for the empty token. */
-    private Response withSession(RequestHead head, Response answer, String token) {
-        token(head).ifPresent(sessions::end);
-        // The Origin header tells of a proxy that terminates TLS and adds no header of its own.
-        boolean secure =
-                head.usedHttps() || head.headers().get("origin", "").startsWith("https://");
+    /**
+     * Ends the browser's session and gives it this one; none for the empty token.
+     *
+     * @param https whether the browser is known to use HTTPS, whatever the request shows
+     */
+    Response withSession(RequestHead head, Response answer, String token, boolean https) {
+        cookie(head, "").ifPresent(sessions::end);
         return answer.with(
                 "set-cookie",
-                "%s=%s; Path=/; HttpOnly; SameSite=Lax%s%s"
-                        .formatted(
-                                cookieName(head, secure),
-                                token,
-                                secure ? "; Secure" : "",
-                                token.isEmpty() ? "; Max-Age=0" : ""));
+                setCookie(head, "", token, https) + (token.isEmpty() ? "; Max-Age=0" : ""));
+    }
+
+    /** The value of Set-Cookie for the session cookie, or for one whose name has a suffix. */
+    String setCookie(RequestHead head, String suffix, String value, boolean https) {
+        // The Origin header tells of a proxy that terminates TLS and adds no header of its own.
+        boolean secure =
+                https
+                        || head.usedHttps()
+                        || head.headers().get("origin", "").startsWith("https://");
+        return "%s=%s; Path=/; HttpOnly; SameSite=Lax%s"
+                .formatted(cookieName(head, secure) + suffix, value, secure ? "; Secure" : "");
     }
 
     /** A cookie that a page over plain HTTP could have set counts only without a secure one. */
-    private Optional<String> token(RequestHead head) {
+    Optional<String> cookie(RequestHead head, String suffix) {
         List<Cookie> cookies =
                 ServerCookieDecoder.LAX.decodeAll(
                         String.join("; ", head.headers().getAll("cookie")));
         return (head.usedHttps() ? Stream.of(true) : Stream.of(true, false))
-                .map(secure -> cookieName(head, secure))
+                .map(secure -> cookieName(head, secure) + suffix)
                 .flatMap(name -> cookies.stream().filter(cookie -> cookie.name().equals(name)))
                 .map(Cookie::value)
                 .findFirst();
@@ -278,25 +328,49 @@ final class HttpLogins {
                 + Integer.toHexString((head.host() + " " + nodeId).hashCode());
     }
 
-    private static Response form(int status, String next, String complaint) {
-        return Html.page(status, FORM.formatted(Html.escaped(next), complaint));
+    /**
+     * The login page. Single sign-on begins with a link, because browsers apply {@code form-action}
+     * to redirects. The link is absolute, so that its cookie belongs to the host to which the
+     * provider sends the browser.
+     */
+    private Response form(RequestHead head, int status, String next, String complaint) {
+        String link =
+                security.singleSignOn()
+                        .map(_ ->
+                                "<a class=\"button\" href=\"%s\">Log in with single sign-on</a><p class=\"or\">or with a password</p>"
+                                        .formatted(
+                                                Html.escaped(
+                                                        ownUrl.apply(head)
+                                                                + Page.SIGN_IN.path
+                                                                + "?next="
+                                                                + URLEncoder.encode(next, UTF_8))))
+                        .orElse("");
+        return Html.page(
+                status,
+                FORM.formatted(
+                        link,
+                        link.isEmpty() ? " autofocus" : "",
+                        Html.escaped(next),
+                        Html.escaped(complaint)));
     }
 
     Identity anonymous(RequestHead head) {
         return new Identity(
-                security.caller(Principals.ANONYMOUS, head.peer().host()), false, () -> true);
+                security.caller(UserGroups.of(Principals.ANONYMOUS), head.peer().host()),
+                false,
+                () -> true);
     }
 
     /** An identity that ends with its credentials, and after {@code login-lifetime-ms}. */
     private Identity expiring(
-            RequestHead head, String user, long lifetimeMs, BooleanSupplier unchanged) {
+            RequestHead head, UserGroups user, long lifetimeMs, BooleanSupplier unchanged) {
         long limitMs =
                 config.loginLifetimeMs() > 0
                         ? Math.min(lifetimeMs, config.loginLifetimeMs())
                         : lifetimeMs;
         long begunNanos = System.nanoTime();
         return new Identity(
-                security.caller(Principals.ofUser(user), head.peer().host()),
+                security.caller(user, head.peer().host()),
                 false,
                 () ->
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) < limitMs

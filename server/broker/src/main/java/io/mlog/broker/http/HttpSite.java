@@ -3,7 +3,11 @@ package io.mlog.broker.http;
 import io.mlog.broker.security.Security;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConsoleMode;
+import io.mlog.config.PublicUrl;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Metrics;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.BrokerService;
 import io.mlog.services.Frontends;
 import io.mlog.services.Health;
@@ -46,6 +50,7 @@ public final class HttpSite {
     private final Optional<Supplier<Frontends>> console;
     private final HostNames hosts;
     private final HttpLogins logins;
+    private final Optional<SignInPages> signIn;
     private final HttpAccess access;
     private final Router router;
     private final MemoryQueue bodies;
@@ -79,7 +84,10 @@ public final class HttpSite {
         this.services = services;
         this.console = mode == ConsoleMode.OFF ? Optional.empty() : frontends;
         this.hosts = new HostNames(config);
-        this.logins = new HttpLogins(security, config.node().nodeId());
+        this.logins = new HttpLogins(security, config.node().nodeId(), this::ownUrl);
+        this.signIn =
+                security.singleSignOn()
+                        .map(provider -> new SignInPages(security, provider, logins, this::ownUrl));
         this.access = new HttpAccess(security, hosts, logins, readiness, mode);
         this.router = new Router(hosts, apis);
         this.bodies = new MemoryQueue(memory, MemoryKind.REQUEST_BUFFERS, BODIES_PERCENT);
@@ -142,6 +150,15 @@ public final class HttpSite {
                                     .now();
             case SAFE_TO_STOP -> _ -> SafeToStop.of(services.get()).now();
             case LOGIN -> request -> logins.logIn(head, request.text());
+            case SIGN_IN, SIGNED_IN ->
+                    _ ->
+                            signIn.map(pages ->
+                                            page == Page.SIGN_IN
+                                                    ? pages.start(head)
+                                                    : pages.finish(head))
+                                    .orElseGet(() ->
+                                            Response.redirect(head.relative(Page.LOGIN.path))
+                                                    .now());
             case LOGOUT -> _ -> logins.logOut(head).now();
             case STATUS ->
                     request ->
@@ -155,6 +172,23 @@ public final class HttpSite {
             case CONSOLE, CONSOLE_API -> console(head);
             case UNKNOWN -> _ -> unknown(head.uri().path()).now();
         };
+    }
+
+    /**
+     * The URL at which browsers reach the console. It comes from the settings, because a client
+     * chooses the Host header.
+     */
+    private String ownUrl(RequestHead head) {
+        return hosts.proxyUrl(head)
+                .orElseGet(() -> {
+                    MetadataImage image = services.get().topics().metadata();
+                    BrokerImage self =
+                            Objects.requireNonNull(
+                                    image.brokers().get(services.get().broker().brokerId()));
+                    return PublicUrl.normalizedOrigin(
+                            (head.peer().tls() ? "https://" : "http://")
+                                    + AdvertisedAddresses.of(self, head.peer().listener(), image));
+                });
     }
 
     private HttpRoutes.Handler console(RequestHead head) {

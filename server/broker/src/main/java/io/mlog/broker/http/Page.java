@@ -16,6 +16,10 @@ enum Page implements HttpRoutes.Api {
     METRICS("/metrics"),
     STATUS("/status"),
     LOGIN("/login"),
+    /** Sends the browser to the identity provider. */
+    SIGN_IN("/login/start"),
+    /** Receives the browser from the identity provider. */
+    SIGNED_IN("/login/callback"),
     LOGOUT("/logout"),
     /** The console's pages and files. */
     CONSOLE("/"),
@@ -81,7 +85,12 @@ enum Page implements HttpRoutes.Api {
 
     /** Whether the page is served without authentication. */
     boolean isPublic() {
-        return isProbe() || this == LOGIN || this == LOGOUT || this == UNKNOWN;
+        return isProbe()
+                || this == LOGIN
+                || this == SIGN_IN
+                || this == SIGNED_IN
+                || this == LOGOUT
+                || this == UNKNOWN;
     }
 
     /** True for an unknown path too, because a feature that has not started may own it. */

@@ -2,6 +2,8 @@ package io.mlog.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.broker.security.ProviderSession;
+import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -14,7 +16,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The logins of browsers, in this broker's memory. One ends with its lifetime, at logout, and when
- * its password no longer holds; at a bound the oldest gives way. Guarded by its monitor.
+ * its password no longer holds or its sign-in at the identity provider has ended; at a bound the
+ * oldest gives way. Guarded by its monitor.
  */
 final class Sessions {
     static final int MAX_SESSIONS = 1000;
@@ -27,7 +30,8 @@ final class Sessions {
     /** By the hash of the token, so that the time of a look-up tells nothing; the oldest first. */
     private final Map<String, Session> sessions = new LinkedHashMap<>();
 
-    private record Session(String user, BooleanSupplier holds, long begunMs) {}
+    private record Session(
+            String user, BooleanSupplier holds, Optional<ProviderSession> signIn, long begunMs) {}
 
     Sessions(long lifetimeMs, LongSupplier nowMs) {
         this.lifetimeMs = lifetimeMs;
@@ -35,22 +39,32 @@ final class Sessions {
     }
 
     /** Returns the token of a new session. */
-    synchronized String begin(String user, BooleanSupplier holds) {
-        sessions.values().removeIf(session -> !isAlive(session));
+    String begin(String user, BooleanSupplier holds) {
+        return begin(user, holds, Optional.empty());
+    }
+
+    /** The same for a sign-in at the identity provider, which ends with the session. */
+    String begin(ProviderSession signIn) {
+        return begin(Principals.userOf(signIn.principal()), signIn::isActive, Optional.of(signIn));
+    }
+
+    private synchronized String begin(
+            String user, BooleanSupplier holds, Optional<ProviderSession> signIn) {
+        removeEnded();
         List<String> own =
                 sessions.entrySet().stream()
                         .filter(each -> each.getValue().user.equals(user))
                         .map(Map.Entry::getKey)
                         .toList();
         if (own.size() >= MAX_OF_USER) {
-            sessions.remove(own.getFirst());
+            remove(own.getFirst());
         } else if (sessions.size() >= MAX_SESSIONS) {
-            sessions.remove(sessions.keySet().iterator().next());
+            remove(sessions.keySet().iterator().next());
         }
         byte[] random = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(random);
         String token = HexFormat.of().formatHex(random);
-        sessions.put(key(token), new Session(user, holds, nowMs.getAsLong()));
+        sessions.put(key(token), new Session(user, holds, signIn, nowMs.getAsLong()));
         return token;
     }
 
@@ -61,7 +75,27 @@ final class Sessions {
     }
 
     synchronized void end(String token) {
-        sessions.remove(key(token));
+        remove(key(token));
+    }
+
+    /** Empty for a session that began with a password. */
+    synchronized Optional<ProviderSession> signIn(String token) {
+        return Optional.ofNullable(sessions.get(key(token))).flatMap(Session::signIn);
+    }
+
+    /** Releases the memory of the sessions that have ended. */
+    synchronized void removeEnded() {
+        sessions.entrySet().stream()
+                .filter(each -> !isAlive(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::remove);
+    }
+
+    private void remove(String key) {
+        Optional.ofNullable(sessions.remove(key))
+                .flatMap(Session::signIn)
+                .ifPresent(ProviderSession::end);
     }
 
     private boolean isAlive(Session session) {

@@ -72,7 +72,11 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                         ? new KafkaSession(this, context)
                         : new JsonSession(this, context);
         receiveBuffers.preferFramesOf(frames);
-        channel.closeFuture().addListener(_ -> dropInput());
+        channel.closeFuture()
+                .addListener(_ -> {
+                    dropInput();
+                    login.close();
+                });
     }
 
     /**

@@ -2,8 +2,10 @@ package io.mlog.broker.security;
 
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * One JSON object for each refusal and each change. Guarded by its monitor.
@@ -38,6 +40,11 @@ public final class AuditLog {
         }
     }
 
+    /** Why an operation was denied: the user's groups and roles, and the ACL that denies it. */
+    record Cause(Optional<String> memberOf, Optional<String> acl) {
+        static final Cause NONE = new Cause(Optional.empty(), Optional.empty());
+    }
+
     AuditLog(Consumer<String> lines, LongSupplier nowMs) {
         this.lines = lines;
         this.nowMs = nowMs;
@@ -45,22 +52,27 @@ public final class AuditLog {
 
     /** A principal from that host was not allowed to do something. */
     public void refused(String who, String from, String what, String on) {
-        bounded(new Event("refused", who, from, what, on));
+        denied(false, who, from, what, on, () -> Cause.NONE);
     }
 
-    void wouldRefuse(String who, String from, String what, String on) {
-        bounded(new Event("would-refuse", who, from, what, on));
+    /**
+     * The same, or with {@code trial} for an operation that was permitted anyway. The cause is
+     * computed only if it is written.
+     */
+    void denied(
+            boolean trial, String who, String from, String what, String on, Supplier<Cause> cause) {
+        bounded(new Event(trial ? "would-refuse" : "refused", who, from, what, on), cause);
     }
 
     synchronized void changed(String who, String from, String what, String on) {
-        write(new Event("changed", who, from, what, on));
+        write(new Event("changed", who, from, what, on), Cause.NONE);
     }
 
     synchronized long refusals() {
         return refusals;
     }
 
-    private synchronized void bounded(Event event) {
+    private synchronized void bounded(Event event, Supplier<Cause> cause) {
         refusals++;
         long now = nowMs.getAsLong();
         if (now / 1000 != second) {
@@ -77,20 +89,26 @@ public final class AuditLog {
         if (writtenAtMs.size() > MAX_REMEMBERED) {
             writtenAtMs.pollFirstEntry();
         }
-        write(event);
+        write(event, cause.get());
     }
 
-    private void write(Event event) {
+    private void write(Event event, Cause cause) {
         lines.accept(
-                "{\"outcome\":\"%s\",\"who\":%s,\"from\":%s,\"what\":%s,\"on\":%s%s}"
+                "{\"outcome\":\"%s\",\"who\":%s,\"from\":%s,\"what\":%s,\"on\":%s%s%s%s}"
                         .formatted(
                                 event.outcome(),
                                 quoted(event.who()),
                                 quoted(event.from()),
                                 quoted(event.what()),
                                 quoted(event.on()),
+                                field("memberOf", cause.memberOf()),
+                                field("acl", cause.acl()),
                                 omitted == 0 ? "" : ",\"omitted\":" + omitted));
         omitted = 0;
+    }
+
+    private static String field(String name, Optional<String> value) {
+        return value.map(text -> ",\"" + name + "\":" + quoted(Event.cut(text))).orElse("");
     }
 
     /** In visible ASCII, so that no name can break the line or steer a terminal. */

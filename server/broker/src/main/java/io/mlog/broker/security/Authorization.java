@@ -5,6 +5,7 @@ import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.AclRules;
 import io.mlog.core.access.CoveredResources;
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
@@ -14,11 +15,11 @@ import io.mlog.services.AccessDecision;
 import io.mlog.services.AccessDecision.Cause;
 import io.mlog.services.Caller;
 import io.mlog.services.SecurityReport;
-import java.util.ArrayList;
-import java.util.Collection;
+import io.mlog.services.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,16 @@ final class Authorization {
     private volatile Set<String> superUsers;
     private volatile @Nullable String schemasTopic;
     private volatile Indexed indexed;
+    private final AtomicLong indexes = new AtomicLong();
 
     /**
      * Made at the first question after a change, so that replaying many changes makes none.
      *
+     * @param number different for each index
      * @param covered null unless resources without ACLs are open to everyone
      */
-    private record Indexed(AccessImage of, AclRules rules, @Nullable CoveredResources covered) {
+    private record Indexed(
+            long number, AccessImage of, AclRules rules, @Nullable CoveredResources covered) {
         /** The topic {@code *} stands for all topics, including those that have ACLs. */
         boolean isOpen(ResourceType type, String name) {
             return covered != null
@@ -77,49 +81,19 @@ final class Authorization {
         schemasTopic = topic.orElse(null);
     }
 
-    Caller caller(String principal, String host) {
-        return new Known(principal, host);
+    Caller caller(UserGroups user, String host) {
+        return new Known(user, host);
     }
 
     List<SecurityReport.Denial> denials() {
         return denials.newestFirst();
     }
 
-    AccessDecision decide(SecurityReport.Attempt attempt) {
-        Known caller = new Known(Principals.normalized(attempt.principal()), attempt.host());
-        boolean allowed = caller.isGranted(attempt.operation(), attempt.type(), attempt.name());
-        boolean trial = !allowed && caller.isOnTrial(attempt.operation());
-        Cause cause;
-        if (needsClusterKey(attempt.operation())) {
-            cause = Cause.BROKERS_ONLY;
-        } else if (caller.isSuperUser()) {
-            cause = Cause.SUPER_USER;
-        } else if (config.acls() == SecurityConfig.Acls.OFF) {
-            cause = allowed ? Cause.ACLS_OFF : Cause.BROKERS_ONLY;
-        } else if (current().isOpen(attempt.type(), attempt.name())) {
-            cause = Cause.OPEN_RESOURCE;
-        } else {
-            Optional<Acl> acl =
-                    current()
-                            .rules()
-                            .deciding(
-                                    caller.asker,
-                                    attempt.operation(),
-                                    attempt.type(),
-                                    attempt.name())
-                            .map(this::asStored);
-            Cause otherwise = config.allowEveryoneIfNoAclFound() ? Cause.OTHER_ACLS : Cause.NO_ACL;
-            return new AccessDecision(allowed, acl.isPresent() ? Cause.ACL : otherwise, acl, trial);
-        }
-        return new AccessDecision(allowed, cause, Optional.empty(), trial);
-    }
-
-    /** The stored spelling is the one by which the ACL can be removed. */
-    private Acl asStored(Acl rule) {
-        return access.get().acls().stream()
-                .filter(each -> each.normalized().equals(rule))
-                .findFirst()
-                .orElse(rule);
+    AccessDecision decide(SecurityReport.Attempt attempt, List<String> groups) {
+        return new Known(
+                        UserGroups.of(Principals.normalized(attempt.principal()), groups),
+                        attempt.host())
+                .decide(attempt.operation(), attempt.type(), attempt.name());
     }
 
     @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
@@ -135,8 +109,9 @@ final class Authorization {
 
     private Indexed index(AccessImage image) {
         return new Indexed(
+                indexes.incrementAndGet(),
                 image,
-                new AclRules(withCertificateSpellings(image.acls())),
+                new AclRules(image.acls(), image.members()),
                 config.allowEveryoneIfNoAclFound() ? new CoveredResources(image.acls()) : null);
     }
 
@@ -149,43 +124,131 @@ final class Authorization {
                 && (brokersNeedClusterKey || config.allowEveryoneIfNoAclFound());
     }
 
-    /**
-     * An ACL for {@code CN=billing, O=shop} also applies to the principal of that certificate. The
-     * stored ACL keeps its spelling, by which tools find and delete it.
-     */
-    private static List<Acl> withCertificateSpellings(Collection<Acl> acls) {
-        List<Acl> all = new ArrayList<>(acls);
-        for (Acl acl : acls) {
-            Acl normalized = acl.normalized();
-            if (!normalized.equals(acl)) {
-                all.add(normalized);
-            }
-        }
-        return all;
-    }
-
     /** Where all must log in, nobody passes for a broker. */
     private boolean isOpenWithoutAcls(Operation operation) {
         return operation != Operation.CLUSTER_ACTION
                 || (config.clientPort().login() != Demand.REQUIRED && !brokersNeedClusterKey);
     }
 
-    private final class Known implements Caller {
-        private final AclRules.Asker asker;
-        private final String host;
+    /**
+     * A caller's principals in one index. It does not refer to the index, which an idle connection
+     * would keep in memory.
+     */
+    private record Resolved(long index, AclRules.Asker asker) {}
 
-        Known(String principal, String host) {
-            this.asker = new AclRules.Asker(principal, AddressRange.parse(host));
+    /** Whether a caller is among these super users. */
+    private record Rank(Set<String> superUsers, boolean isSuperUser) {}
+
+    private final class Known implements Caller {
+        private final UserGroups user;
+        private final String host;
+        private final Optional<AddressRange> address;
+
+        // Hundreds of groups are looked up once for each change, and not for each request.
+        private volatile @Nullable Resolved resolved;
+        private volatile @Nullable Rank rank;
+
+        Known(UserGroups user, String host) {
+            this.user = user;
             this.host = host;
+            this.address = AddressRange.parse(host);
         }
 
+        private AclRules.Asker askerIn(Indexed index) {
+            Resolved last = resolved;
+            if (last == null || last.index() != index.number()) {
+                last = new Resolved(index.number(), index.rules().asker(user, address));
+                resolved = last;
+            }
+            return last.asker();
+        }
+
+        @SuppressWarnings("ReferenceEquality") // A set that has not changed is the same object.
         private boolean isSuperUser() {
-            return principal().equals(Principals.NODE) || superUsers.contains(principal());
+            Set<String> present = superUsers;
+            Rank last = rank;
+            if (last == null || last.superUsers() != present) {
+                last =
+                        new Rank(
+                                present,
+                                principal().equals(Principals.NODE)
+                                        || present.contains(principal())
+                                        || groups().stream().anyMatch(present::contains));
+                rank = last;
+            }
+            return last.isSuperUser();
+        }
+
+        AccessDecision decide(Operation operation, ResourceType type, String name) {
+            Indexed index = current();
+            boolean allowed = isGranted(operation, type, name);
+            Optional<Acl> acl = Optional.empty();
+            Cause cause;
+            if (needsClusterKey(operation)) {
+                cause = Cause.BROKERS_ONLY;
+            } else if (isSuperUser()) {
+                cause = Cause.SUPER_USER;
+            } else if (config.acls() == SecurityConfig.Acls.OFF) {
+                cause = allowed ? Cause.ACLS_OFF : Cause.BROKERS_ONLY;
+            } else if (index.isOpen(type, name)) {
+                cause = Cause.OPEN_RESOURCE;
+            } else {
+                acl = index.rules().deciding(askerIn(index), operation, type, name);
+                Cause otherwise =
+                        config.allowEveryoneIfNoAclFound() ? Cause.OTHER_ACLS : Cause.NO_ACL;
+                cause = acl.isPresent() ? Cause.ACL : otherwise;
+            }
+            return new AccessDecision(
+                    allowed,
+                    cause,
+                    acl,
+                    !allowed && isOnTrial(operation),
+                    groups(),
+                    index.rules().rolesOf(user));
+        }
+
+        @Override
+        public String explainDenial(Operation operation, ResourceType type, String name) {
+            AccessDecision decision = decide(operation, type, name);
+            return denyingAcl(decision)
+                            .map("the deciding ACL is '%s'"::formatted)
+                            .orElseGet(() -> Caller.super.explainDenial(operation, type, name))
+                    + decision.membership()
+                            .map(" (the user is a member of %s)"::formatted)
+                            .orElse("");
+        }
+
+        /** An added ACL would not override a denial. */
+        @Override
+        public String aclCommand(Operation operation, String topic) {
+            return decide(operation, ResourceType.TOPIC, topic)
+                    .acl()
+                    .filter(acl -> !acl.allow())
+                    .map(acl ->
+                            "mlog acl remove --deny --principal %s --operation %s --topic %s%s%s"
+                                    .formatted(
+                                            ShellWord.of(acl.principal()),
+                                            acl.operation(),
+                                            ShellWord.of(acl.name()),
+                                            acl.prefixed() ? " --prefix" : "",
+                                            acl.host().equals(Acl.ANY)
+                                                    ? ""
+                                                    : " --host " + ShellWord.of(acl.host())))
+                    .orElseGet(() -> Caller.super.aclCommand(operation, topic));
+        }
+
+        private static Optional<String> denyingAcl(AccessDecision decision) {
+            return decision.acl().filter(acl -> !acl.allow()).map(Acl::toString);
         }
 
         @Override
         public String principal() {
-            return asker.principal();
+            return user.principal();
+        }
+
+        @Override
+        public List<String> groups() {
+            return user.groups();
         }
 
         @Override
@@ -196,16 +259,19 @@ final class Authorization {
             if (isSuperUser()) {
                 return true;
             }
-            return config.acls() == SecurityConfig.Acls.OFF
-                    ? isOpenWithoutAcls(operation)
-                    : current().allows(asker, operation, type, name);
+            if (config.acls() == SecurityConfig.Acls.OFF) {
+                return isOpenWithoutAcls(operation);
+            }
+            Indexed index = current();
+            return index.allows(askerIn(index), operation, type, name);
         }
 
         @Override
         public boolean isGrantedByName(Operation operation, ResourceType type, String name) {
+            Indexed index = current();
             return (isSuperUser() || config.acls() == SecurityConfig.Acls.OFF)
                     ? isGranted(operation, type, name)
-                    : current().rules().allowByName(asker, operation, type, name);
+                    : index.rules().allowByName(askerIn(index), operation, type, name);
         }
 
         @Override
@@ -226,9 +292,10 @@ final class Authorization {
 
         @Override
         public boolean isGrantedSomeTopic() {
+            Indexed index = current();
             return isSuperUser()
                     || config.acls() == SecurityConfig.Acls.OFF
-                    || current().allowsWritingSomeTopic(asker);
+                    || index.allowsWritingSomeTopic(askerIn(index));
         }
 
         @Override
@@ -241,11 +308,16 @@ final class Authorization {
             denials.add(
                     new SecurityReport.Attempt(principal(), host, operation, type, name),
                     System.currentTimeMillis());
-            if (isOnTrial(operation)) {
-                audit.wouldRefuse(principal(), host, operation.name(), Caller.resource(type, name));
-            } else {
-                audit.refused(principal(), host, operation.name(), Caller.resource(type, name));
-            }
+            audit.denied(
+                    isOnTrial(operation),
+                    principal(),
+                    host,
+                    operation.name(),
+                    Caller.resource(type, name),
+                    () -> {
+                        AccessDecision decision = decide(operation, type, name);
+                        return new AuditLog.Cause(decision.membership(), denyingAcl(decision));
+                    });
         }
 
         @Override

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.protocol.NodeLogin;
 import io.mlog.services.Caller;
 import io.mlog.services.Login;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,9 @@ public final class ConnectionLogin implements Login {
     /** Longest request before a login, and longest token. */
     public static final int MAX_BYTES = 16 << 10;
 
-    /** The same where OAUTHBEARER is offered: a token with many groups is large. */
+    /**
+     * The same where OAUTHBEARER or GSSAPI is offered: a token or ticket with many groups is large.
+     */
     static final int MAX_BYTES_WITH_TOKENS = 128 << 10;
 
     private static final long FOREVER = Long.MAX_VALUE;
@@ -47,11 +51,17 @@ public final class ConnectionLogin implements Login {
     private volatile Identity identity;
     private volatile State state = Without.RESTING;
 
+    /** The counted groups of the identity; null without groups. Guarded by this. */
+    private LoginMemory.@Nullable Held held;
+
+    private boolean closed; // guarded by this
+
     private enum Proof {
         NONE,
         CERTIFICATE,
         PASSWORD,
         TOKEN,
+        TICKET,
         CLUSTER_KEY
     }
 
@@ -76,13 +86,17 @@ public final class ConnectionLogin implements Login {
         this.nowMs = nowMs;
         this.admission = security.admission(peer);
         this.maxRequestBytes =
-                security.config().oauth().isPresent() && mechanisms().contains(BearerExchange.NAME)
+                (security.config().oauth().isPresent() || security.config().kerberos().isPresent())
+                                && mechanisms().stream()
+                                        .anyMatch(
+                                                List.of(BearerExchange.NAME, Kerberos.NAME)
+                                                        ::contains)
                         ? MAX_BYTES_WITH_TOKENS
                         : MAX_BYTES;
         String principal = admission.user().map(Principals::ofUser).orElse(Principals.ANONYMOUS);
         this.identity =
                 new Identity(
-                        security.caller(principal, peer.host()),
+                        security.caller(UserGroups.of(principal), peer.host()),
                         admission.user().isPresent() ? Proof.CERTIFICATE : Proof.NONE,
                         Principals.userOf(principal),
                         () -> true,
@@ -152,8 +166,10 @@ public final class ConnectionLogin implements Login {
 
     @Override
     @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
-    public boolean needsRecheck(AccessImage checked) {
-        return security.access() != checked || hasExpired(identity);
+    public boolean needsRecheck(AccessImage checked, Caller checkedFor) {
+        return security.access() != checked
+                || identity.caller() != checkedFor
+                || hasExpired(identity);
     }
 
     @Override
@@ -196,7 +212,41 @@ public final class ConnectionLogin implements Login {
                     ErrorCode.INVALID_REQUEST,
                     "the principal '%s' is not of the form User:NAME".formatted(principal));
         }
-        state = new Chosen(chosen().exchange(), Optional.of(security.caller(principal, host)));
+        state =
+                new Chosen(
+                        chosen().exchange(),
+                        Optional.of(security.caller(UserGroups.of(principal), host)));
+    }
+
+    @Override
+    public void forwardGroups(List<String> groups) {
+        Identity now = identity;
+        if (now.proof() != Proof.CLUSTER_KEY || now.caller().principal().equals(Principals.NODE)) {
+            throw new MlogException(
+                    ErrorCode.ILLEGAL_SASL_STATE,
+                    "only a broker that has authenticated on behalf of a user can forward groups");
+        }
+        Caller caller =
+                security.caller(
+                        hold(UserGroups.of(now.caller().principal(), groups)), now.caller().host());
+        identity = new Identity(caller, now.proof(), now.user(), now.userExists(), now.untilMs());
+    }
+
+    /** Counts the memory of these groups instead of the previous ones. */
+    private synchronized UserGroups hold(UserGroups user) {
+        LoginMemory.Held next =
+                closed || user.groups().isEmpty() ? null : security.loginMemory().hold(user, 0);
+        if (held != null) {
+            security.loginMemory().release(held);
+        }
+        held = next;
+        return next == null ? user : next.user();
+    }
+
+    /** Releases the memory of the groups. Call it when the connection has closed. */
+    public synchronized void close() {
+        closed = true;
+        hold(UserGroups.of(Principals.ANONYMOUS));
     }
 
     @Override
@@ -237,25 +287,42 @@ public final class ConnectionLogin implements Login {
 
     private Step stepped(Chosen chosen, Exchange.Outcome outcome) {
         return switch (outcome) {
-            case Exchange.Challenge(String token) -> {
+            case Exchange.Challenge(ByteBuffer token) -> {
                 state = chosen;
-                yield new Step(UTF_8.encode(token), false, 0);
+                yield new Step(token, false, 0);
             }
             case Exchange.Proven(String user, String token) ->
                     user.equals(NodeLogin.USER)
-                            ? enter(chosen, user, Proof.CLUSTER_KEY, token, FOREVER)
-                            : enter(chosen, user, Proof.PASSWORD, token, lifetimeMs());
-            case Exchange.Vouched(String user, long leftMs) ->
+                            ? enter(
+                                    chosen,
+                                    named(user),
+                                    Proof.CLUSTER_KEY,
+                                    UTF_8.encode(token),
+                                    FOREVER)
+                            : enter(
+                                    chosen,
+                                    named(user),
+                                    Proof.PASSWORD,
+                                    UTF_8.encode(token),
+                                    lifetimeMs());
+            case Exchange.Vouched(UserGroups user, long leftMs) ->
                     enter(
                             chosen,
                             user,
                             Proof.TOKEN,
-                            "",
+                            ByteBuffer.allocate(0),
                             Math.min(Math.min(leftMs, Integer.MAX_VALUE), lifetimeMs()));
+            case Exchange.Ticketed(String user) ->
+                    enter(chosen, named(user), Proof.TICKET, null, lifetimeMs());
+
             case Exchange.Undecided undecided -> throw undecided.retriableError();
             case Exchange.Failed failed ->
                     throw new MlogException(ErrorCode.SASL_AUTHENTICATION_FAILED, failed.why());
         };
+    }
+
+    private static UserGroups named(String user) {
+        return UserGroups.of(Principals.ofUser(user));
     }
 
     private long lifetimeMs() {
@@ -263,7 +330,13 @@ public final class ConnectionLogin implements Login {
         return set == 0 ? FOREVER : set;
     }
 
-    private Step enter(Chosen chosen, String user, Proof proof, String token, long lifetimeMs) {
+    private Step enter(
+            Chosen chosen,
+            UserGroups entering,
+            Proof proof,
+            @Nullable ByteBuffer token,
+            long lifetimeMs) {
+        String user = Principals.userOf(entering.principal());
         if (chosen.onBehalfOf().isPresent() && proof != Proof.CLUSTER_KEY) {
             throw refused("only a broker can act on behalf of other users, not " + user);
         }
@@ -277,9 +350,9 @@ public final class ConnectionLogin implements Login {
             throw refused(
                     "the user of a connection cannot change: open another connection for " + user);
         }
-        Caller caller =
-                chosen.onBehalfOf()
-                        .orElseGet(() -> security.caller(Principals.ofUser(user), peer.host()));
+        UserGroups counted = hold(entering);
+        Caller caller = chosen.onBehalfOf().orElseGet(() -> security.caller(counted, peer.host()));
+
         security.spelling().authenticated(user);
         boolean ends = lifetimeMs != FOREVER;
         identity =
@@ -290,7 +363,7 @@ public final class ConnectionLogin implements Login {
                         proof == Proof.PASSWORD ? security.existenceOf(user) : () -> true,
                         ends ? nowMs.getAsLong() + lifetimeMs : FOREVER);
         state = Without.RESTING;
-        return new Step(UTF_8.encode(token), true, ends ? lifetimeMs : 0);
+        return new Step(token, true, ends ? lifetimeMs : 0);
     }
 
     private MlogException refused(String why) {

@@ -1,19 +1,23 @@
 package io.mlog.broker.security;
 
 import io.mlog.config.SettingFile;
+import io.mlog.config.TokenConfig;
 import io.mlog.config.TrustedCertificates;
+import io.mlog.model.FindingCause;
+import io.mlog.protocol.oauth.Provider;
+import io.mlog.protocol.oauth.ProviderHttp;
+import io.mlog.services.FindingReport;
 import io.mlog.services.text.Redaction;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.security.cert.X509Certificate;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
-import org.jose4j.http.Get;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.lang.JoseException;
@@ -22,14 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The signing keys at a token issuer's URL. A thread loads them in the background, so a token with
- * a known key never waits for the issuer. While the issuer fails, the last keys stay valid. Any
- * thread; guarded by its monitor.
+ * The signing keys at a token issuer's URL, and its endpoints if it was discovered. A thread loads
+ * them in the background, so a token with a known key never waits for the issuer. While the issuer
+ * fails, the last keys stay valid. Any thread; guarded by its monitor.
  */
 final class IssuerKeys implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
-    private static final int SOCKET_TIMEOUT_MS = 3000;
-    private static final long LOAD_TIMEOUT_MS = 5000;
+    private static final int REQUEST_TIMEOUT_MS = 5000;
+
+    /** A load has two requests, whose timeout does not cover a name lookup. */
+    private static final long LOAD_TIMEOUT_MS = 11_000;
+
+    private static final int MAX_KEYS = 100;
+
     private static final long REFRESH_MS = 300_000;
 
     /** Tokens with unknown keys make the broker ask the issuer no more often. */
@@ -37,24 +46,116 @@ final class IssuerKeys implements AutoCloseable {
 
     private final String url;
     private final LongSupplier nanoTime;
-    private final Optional<SettingFile> ca;
-    private List<JsonWebKey> keys = List.of();
+    private final Source source;
+    private Loaded loaded = new Loaded(List.of(), Optional.empty());
     private CompletableFuture<?> loading = CompletableFuture.completedFuture(null);
     private CompletableFuture<Boolean> nextRefresh = new CompletableFuture<>();
     private long begunNanos;
     private String problem = "";
     private boolean closed;
 
-    IssuerKeys(String url, Optional<SettingFile> ca, LongSupplier nanoTime) {
+    private record Loaded(List<JsonWebKey> keys, Optional<Provider> provider) {}
+
+    private interface Source {
+        Loaded load() throws IOException;
+    }
+
+    private IssuerKeys(String url, LongSupplier nanoTime, Source source) {
         this.nanoTime = nanoTime;
         this.url = url;
-        this.ca = ca;
-        ca.ifPresent(_ -> TrustedCertificates.of(ca, "")); // Rejects a wrong file at the start.
+        this.source = source;
         load();
     }
 
-    synchronized List<JsonWebKey> keys() {
+    /** The keys at a URL. */
+    static IssuerKeys at(String url, Optional<SettingFile> ca, LongSupplier nanoTime) {
+        ProviderHttp http = http(ca);
+        return new IssuerKeys(
+                url,
+                nanoTime,
+                () -> new Loaded(parse(http.get(url, Optional.empty())), Optional.empty()));
+    }
+
+    /** The keys that an issuer's discovery document names. */
+    static IssuerKeys discovered(String issuer, Optional<SettingFile> ca) {
+        ProviderHttp http = http(ca);
+        return new IssuerKeys(
+                issuer,
+                System::nanoTime,
+                () -> {
+                    Provider provider = Provider.discover(http, issuer);
+                    return new Loaded(
+                            parse(http.get(provider.endpoint(Provider.KEYS), Optional.empty())),
+                            Optional.of(provider));
+                });
+    }
+
+    /** The document can name another host for the keys, which must not get the broker's token. */
+    static IssuerKeys of(TokenConfig.Kubernetes kubernetes) {
+        ProviderHttp http = http(Optional.of(kubernetes.ca()));
+        var _ = kubernetes.token().read(); // Rejects a wrong file at the start.
+        return new IssuerKeys(
+                kubernetes.api(),
+                System::nanoTime,
+                () -> {
+                    Optional<String> token =
+                            Optional.of(
+                                    "Bearer " + kubernetes.token().read().replaceAll("[^!-~]", ""));
+                    Provider provider = Provider.read(http, kubernetes.api(), token);
+                    return new Loaded(
+                            parse(http.get(kubernetes.api() + "/openid/v1/jwks", token)),
+                            Optional.of(provider));
+                });
+    }
+
+    /** Reads the CAs for each request, and now, to reject a wrong file at the start. */
+    static ProviderHttp http(Optional<SettingFile> ca) {
+        ca.ifPresent(_ -> TrustedCertificates.of(ca, ""));
+        return new ProviderHttp(
+                () -> ProviderHttp.trusting(TrustedCertificates.of(ca, "")), REQUEST_TIMEOUT_MS);
+    }
+
+    private static List<JsonWebKey> parse(String json) throws IOException {
+        List<JsonWebKey> keys;
+        try {
+            keys = new JsonWebKeySet(json).getJsonWebKeys();
+        } catch (JoseException | ClassCastException e) {
+            throw new IOException("the response is not a JSON Web Key Set", e);
+        }
+        if (keys.size() > MAX_KEYS) {
+            throw new IOException("the response has more than " + MAX_KEYS + " keys");
+        }
         return keys;
+    }
+
+    synchronized List<JsonWebKey> keys() {
+        return loaded.keys();
+    }
+
+    /** Empty before the first success, and for keys that were not discovered. */
+    synchronized Optional<Provider> provider() {
+        return loaded.provider();
+    }
+
+    /** Reports the failure of the last load, and returns whether there is one. */
+    synchronized boolean report(FindingReport report) {
+        if (problem.isEmpty()) {
+            return false;
+        }
+        if (loaded.keys().isEmpty()) {
+            report.broker(
+                    FindingReport.Level.WARNING,
+                    FindingCause.PROVIDER_UNREACHABLE,
+                    "The identity provider at %s cannot be used (%s), so its users cannot authenticate. Check the provider, and this broker's settings for it."
+                            .formatted(Redaction.ofUrl(url), problem));
+        } else {
+            report.broker(
+                    FindingReport.Level.WARNING,
+                    FindingCause.TOKEN_KEYS_STALE,
+                    "The keys of the identity provider at %s cannot be refreshed (%s). The last keys stay valid, but tokens with a new key are not accepted. Check the provider."
+                            .formatted(Redaction.ofUrl(url), problem));
+        }
+        return true;
     }
 
     /** Completes when the present load has ended; never fails. */
@@ -80,7 +181,7 @@ final class IssuerKeys implements AutoCloseable {
         }
         nextRefresh.cancel(false);
         begunNanos = nanoTime.getAsLong();
-        CompletableFuture<List<JsonWebKey>> fetched = new CompletableFuture<>();
+        CompletableFuture<Loaded> fetched = new CompletableFuture<>();
         Thread thread = Thread.ofVirtual().name("mlog-oauth-keys").start(() -> fetch(fetched));
         loading =
                 fetched.orTimeout(LOAD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
@@ -92,32 +193,27 @@ final class IssuerKeys implements AutoCloseable {
                         });
     }
 
-    private void fetch(CompletableFuture<List<JsonWebKey>> fetched) {
+    private void fetch(CompletableFuture<Loaded> fetched) {
         try {
-            Get get = new Get();
-            get.setConnectTimeout(SOCKET_TIMEOUT_MS);
-            get.setReadTimeout(SOCKET_TIMEOUT_MS);
-            get.setRetries(0);
-            List<X509Certificate> trusted = TrustedCertificates.of(ca, "");
-            if (!trusted.isEmpty()) {
-                get.setTrustedCertificates(trusted);
-            }
-            fetched.complete(new JsonWebKeySet(get.get(url).getBody()).getJsonWebKeys());
-        } catch (IOException | JoseException | RuntimeException e) {
+            fetched.complete(source.load());
+        } catch (IOException | RuntimeException e) {
+
             fetched.completeExceptionally(e);
         }
     }
 
-    private synchronized boolean ended(
-            @Nullable List<JsonWebKey> found, @Nullable Throwable failure) {
+    private synchronized boolean ended(@Nullable Loaded found, @Nullable Throwable failure) {
         String before = problem;
         problem = failure == null ? "" : describe(failure);
         if (found != null) {
-            keys = found;
+            loaded = found;
         }
         if (!closed) {
             if (!problem.isEmpty() && !problem.equals(before)) {
-                LOG.warn("cannot load oauth-keys from {}: {}", Redaction.ofUrl(url), problem);
+                LOG.warn(
+                        "cannot load the keys for tokens from {}: {}",
+                        Redaction.ofUrl(url),
+                        problem);
             }
             nextRefresh =
                     new CompletableFuture<Boolean>()
@@ -134,13 +230,21 @@ final class IssuerKeys implements AutoCloseable {
         if (failure instanceof TimeoutException) {
             return "no complete response within " + LOAD_TIMEOUT_MS + " ms";
         }
-        if (failure instanceof MalformedURLException) {
-            return "the URL is invalid"; // The exception's message can quote a part of a password.
-        }
         String text =
-                failure.toString().replace(url, Redaction.ofUrl(url)).replaceAll("\\p{Cc}", " ");
+                Objects.toString(
+                                failure instanceof UnknownHostException
+                                        ? failure
+                                        : failure.getMessage(),
+                                failure.getClass().getName())
+                        .replace(url, Redaction.ofUrl(url))
+                        .replaceAll("\\p{Cc}", " ");
+        boolean anonymousOnKubernetes =
+                url.endsWith("/openid/v1/jwks") && failure instanceof ProviderHttp.Rejected;
         return text.substring(0, Math.min(text.length(), 500))
-                + (failure instanceof SSLException ? "; for a private CA, set oauth-ca" : "");
+                + (failure instanceof SSLException ? "; for a private CA, set oauth-ca" : "")
+                + (anonymousOnKubernetes
+                        ? "; for Kubernetes, set kubernetes-audience instead of oauth-keys"
+                        : "");
     }
 
     @Override

@@ -7,6 +7,9 @@ import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.Credential;
 import io.mlog.core.access.GuessingPace;
+import io.mlog.core.access.UserGroups;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.NodeLogin;
@@ -46,6 +49,7 @@ final class Logins implements AutoCloseable {
     private final SecurityConfig config;
     private final Passwords passwords;
     private final Optional<BearerExchange> bearer;
+    private final Optional<Kerberos> kerberos;
     private final RememberedPasswords remembered;
     private final AuditLog audit;
     private final LongSupplier nowMs;
@@ -77,6 +81,7 @@ final class Logins implements AutoCloseable {
     Logins(
             SecurityConfig config,
             Passwords passwords,
+            Optional<TrustedIssuers> issuers,
             AuditLog audit,
             LongSupplier nowMs,
             Workers workers) {
@@ -87,7 +92,8 @@ final class Logins implements AutoCloseable {
         this.audit = audit;
         this.nowMs = nowMs;
         this.remembered = new RememberedPasswords(nowMs);
-        this.bearer = config.oauth().map(oauth -> new BearerExchange(oauth));
+        this.bearer = issuers.map(trusted -> new BearerExchange(trusted));
+        this.kerberos = config.kerberos().map(settings -> new Kerberos(settings));
     }
 
     /** Fresh exchanges for the mechanisms that the peer may use, by their names. */
@@ -99,6 +105,7 @@ final class Logins implements AutoCloseable {
         for (ScramMechanism each : ScramMechanism.values()) {
             offered.put(each.saslName(), new ScramExchange(each, passwords));
         }
+        kerberos.ifPresent(acceptor -> offered.put(Kerberos.NAME, acceptor.exchange()));
         if (peer.tls() || config.plainWithoutTls()) {
             offered.put(PlainExchange.NAME, new PlainExchange(passwords));
             bearer.ifPresent(exchange -> offered.put(BearerExchange.NAME, exchange));
@@ -107,15 +114,19 @@ final class Logins implements AutoCloseable {
     }
 
     CompletableFuture<Exchange.Outcome> step(Exchange exchange, byte[] token, String host) {
-        Supplier<Exchange.Outcome> step = () -> exchange.step(new String(token, UTF_8));
+        Supplier<Exchange.Outcome> step = () -> exchange.step(token);
         if (exchange instanceof ScramExchange) {
             return paced(step.get(), host);
         }
         return aside(
                         () ->
                                 exchange instanceof BearerExchange tokens
-                                        ? tokens.stepWithKeys(step, forTokens)
-                                        : CompletableFuture.supplyAsync(step, forPasswords),
+                                        ? tokens.stepWithKeys(token, forTokens)
+                                        : CompletableFuture.supplyAsync(
+                                                step,
+                                                exchange instanceof PlainExchange
+                                                        ? forPasswords
+                                                        : forTokens),
                         1 + token.length / ConnectionLogin.MAX_BYTES,
                         host)
                 .thenCompose(outcome -> paced(outcome, host));
@@ -191,10 +202,13 @@ final class Logins implements AutoCloseable {
         return step(bearer.get(), BearerExchange.messageWith(token).getBytes(UTF_8), host)
                 .thenApply(outcome ->
                         switch (outcome) {
-                            case Exchange.Vouched(String user, long lifetimeMs) ->
+                            case Exchange.Vouched(UserGroups user, long lifetimeMs) ->
                                     Optional.of(new TokenUser(user, lifetimeMs));
                             case Exchange.Undecided undecided -> throw undecided.retriableError();
-                            case Exchange.Failed _, Exchange.Proven _, Exchange.Challenge _ ->
+                            case Exchange.Failed failed ->
+                                    throw new MlogException(
+                                            ErrorCode.SASL_AUTHENTICATION_FAILED, failed.why());
+                            case Exchange.Proven _, Exchange.Challenge _, Exchange.Ticketed _ ->
                                     Optional.empty();
                         });
     }
@@ -228,7 +242,7 @@ final class Logins implements AutoCloseable {
 
     private CompletableFuture<Exchange.Outcome> paced(Exchange.Outcome outcome, String host) {
         return switch (outcome) {
-            case Exchange.Challenge _, Exchange.Vouched _ -> after(0, outcome);
+            case Exchange.Challenge _, Exchange.Vouched _, Exchange.Ticketed _ -> after(0, outcome);
             // A cluster key cannot be guessed, and trying must not lock the brokers out.
             case Exchange.Proven proven when proven.user().equals(NodeLogin.USER) ->
                     after(0, proven);
@@ -279,6 +293,5 @@ final class Logins implements AutoCloseable {
     public void close() {
         forPasswords.shutdownNow();
         forTokens.shutdownNow();
-        bearer.ifPresent(BearerExchange::close);
     }
 }

@@ -54,7 +54,10 @@ public final class MisspelledPrincipals implements Feature {
 
     private Optional<String> ofAcls(AccessImage image) {
         return sentence(
-                image.acls().stream().map(Acl::principal).map(Principals::userOf),
+                image.acls().stream()
+                        .map(Acl::principal)
+                        .filter(Principals::isWellFormed)
+                        .map(Principals::userOf),
                 Use.PERMISSION,
                 "The ACLs for '%s' match no client: %s.%s Add them with that name, and remove the old ones. To see them, run mlog acl list --user %s.");
     }
@@ -68,7 +71,9 @@ public final class MisspelledPrincipals implements Feature {
 
     private Optional<String> ofSuperUsers() {
         return sentence(
-                security.superUsers().stream().map(Principals::userOf),
+                security.superUsers().stream()
+                        .filter(Principals::isWellFormed)
+                        .map(Principals::userOf),
                 Use.PERMISSION,
                 "The super user '%s' matches no client: %s.%s Correct the setting super-users, and restart the broker.");
     }

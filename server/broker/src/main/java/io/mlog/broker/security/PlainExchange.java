@@ -1,7 +1,7 @@
 package io.mlog.broker.security;
 
 /** PLAIN by RFC 4616, checked against the user's SCRAM credentials. */
-record PlainExchange(Passwords passwords) implements Exchange {
+record PlainExchange(Passwords passwords) implements Exchange.OfText {
     static final String NAME = "PLAIN";
 
     @Override

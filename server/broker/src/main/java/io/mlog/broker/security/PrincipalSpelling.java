@@ -3,6 +3,7 @@ package io.mlog.broker.security;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.kafka.security.PrincipalMapping;
+import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
@@ -37,6 +38,12 @@ final class PrincipalSpelling {
     private static final Pattern COMMON_NAME_LATE =
             Pattern.compile("(?i)^(C|ST|L|O|OU|DC) ?=.*, CN ?=");
 
+    /** Characters that a copy from a document or a web page brings along. */
+    private static final Pattern INVISIBLE =
+            Pattern.compile("[\\u00AD\\u200B\\u200E\\u200F\\u2060\\uFEFF]");
+
+    private static final Pattern UNUSUAL_SPACE = Pattern.compile("[\\p{Zs}&&[^ ]]");
+
     private final Optional<PrincipalMapping> mapping;
     private final boolean certificates;
     private final boolean tokens;
@@ -62,6 +69,13 @@ final class PrincipalSpelling {
      */
     record Mistake(String given, String correct, Optional<String> otherwise) {
         String advice() {
+            if (Principals.isGroup(given) || Principals.isRole(given)) {
+                return "a group or role is a principal of its own, so use the option --principal, or the key principal in a file";
+            }
+            if (!visible(given).equals(given) && !correct.isEmpty()) {
+                return "it contains a no-break space or an invisible character, so type it again: '%s'"
+                        .formatted(correct);
+            }
             if (correct.isEmpty()) {
                 return "a principal has the subject's less common attributes as OID=#HEX, so copy the name from a denial in the audit log";
             }
@@ -96,6 +110,31 @@ final class PrincipalSpelling {
         }
     }
 
+    /** The same for the principal of an ACL or a role's member, which may be a group or a role. */
+    void requirePrincipal(String principal) {
+        if (Principals.isWellFormed(principal)) {
+            require(Principals.userOf(principal), Use.PERMISSION);
+            return;
+        }
+        String name = principal.substring(principal.indexOf(':') + 1);
+        if (name.equals(Acl.ANY)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "'%s' would match no client, because groups and roles have no wildcard: use User:* for all users"
+                            .formatted(principal));
+        }
+        if (!name.equals(visible(name).strip())) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "'%s' has a space at an end, a no-break space or an invisible character in its name, so type the name again: '%s'"
+                            .formatted(principal, visible(name).strip()));
+        }
+    }
+
+    private static String visible(String name) {
+        return UNUSUAL_SPACE.matcher(INVISIBLE.matcher(name).replaceAll("")).replaceAll(" ");
+    }
+
     /** Judges a stored name. */
     Optional<Mistake> mistake(String user, Use use) {
         return mistake(user, use, true);
@@ -106,7 +145,11 @@ final class PrincipalSpelling {
         if (isKnown(user) || isKnown(matched)) {
             return Optional.empty();
         }
-        String name = tokens ? user.strip() : user.strip().replaceFirst("^[Uu]ser: *(?=.)", "");
+        if (Principals.isGroup(user) || Principals.isRole(user)) {
+            return Optional.of(new Mistake(user, user, Optional.empty()));
+        }
+        String typed = visible(user).strip();
+        String name = tokens ? typed : typed.replaceFirst("^[Uu]ser: *(?=.)", "");
         Mistake guess =
                 name.indexOf('=') < 0
                         ? new Mistake(user, name, Optional.empty())
@@ -163,9 +206,10 @@ final class PrincipalSpelling {
         return authenticated.contains(user) || access.get().users().containsKey(user);
     }
 
-    /** Notes a client's user name, if it could be taken for a subject. */
+    /** Notes a client's user name, if it could be taken for a mistake. */
     void authenticated(String user) {
-        if (user.indexOf('=') >= 0 && fits(user, authenticated.size())) {
+        if ((user.indexOf('=') >= 0 || !visible(user).equals(user))
+                && fits(user, authenticated.size())) {
             authenticated.add(user);
         }
     }

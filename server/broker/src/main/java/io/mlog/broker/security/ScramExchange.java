@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** SCRAM by RFC 5802, without channel binding. Decision 38 says why it is not Kafka's class. */
-final class ScramExchange implements Exchange {
+final class ScramExchange implements Exchange.OfText {
     private static final Pattern FIRST =
             Pattern.compile(
                     "(?<header>[ny],(?:a=(?<as>[^,]*))?,)(?<bare>n=(?<user>[^,]{1,1024}),r=(?<nonce>[^,]{1,256})(?:,.{0,1024})?)");
@@ -54,7 +54,7 @@ final class ScramExchange implements Exchange {
                         base64(parts.group("header").getBytes(UTF_8)),
                         nonce,
                         parts.group("bare") + "," + challenge);
-        return new Challenge(challenge);
+        return new Challenge(UTF_8.encode(challenge));
     }
 
     private Outcome judge(Challenged before, String token) {

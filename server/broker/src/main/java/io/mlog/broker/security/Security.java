@@ -5,6 +5,7 @@ import io.mlog.config.ConfigRefusedException;
 import io.mlog.config.SchemaSettings;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.UserGroups;
 import io.mlog.kafka.security.PrincipalMapping;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
@@ -12,6 +13,7 @@ import io.mlog.model.Principals;
 import io.mlog.model.QuotaKey;
 import io.mlog.services.Caller;
 import io.mlog.services.Callers;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.Workers;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,9 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     private final AuditLog audit;
     private final Authorization authorization;
     private final Logins logins;
+    private final LoginMemory loginMemory;
+    private final Optional<TrustedIssuers> issuers;
+    private final Optional<SingleSignOn> singleSignOn;
     private final Quotas quotas;
     private final PrincipalSpelling spelling;
     private final Optional<PrincipalMapping> mapping;
@@ -49,7 +54,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
      *
      * @throws io.mlog.config.ConfigRefusedException when a file of the settings cannot be used
      */
-    public Security(BrokerConfig broker, Workers workers) {
+    public Security(BrokerConfig broker, Workers workers, MemoryBudget memory) {
         this.config = broker.security();
         this.nowMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         this.audit = new AuditLog(LoggerFactory.getLogger(AuditLog.class)::info, nowMs);
@@ -60,13 +65,41 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
         this.spelling = new PrincipalSpelling(config, mapping, this::access);
         this.authorization = new Authorization(config, this::access, audit);
         schemasTopic(SchemaSettings.topicInUse(broker.settings()));
-        this.logins =
-                new Logins(
-                        config,
-                        new Passwords(broker.node().clusterKeys(), this::access),
-                        audit,
-                        nowMs,
-                        workers);
+        this.loginMemory = new LoginMemory(memory);
+        this.issuers =
+                config.oauth()
+                        .map(tokens ->
+                                new TrustedIssuers(
+                                        tokens,
+                                        new SharedNames(
+                                                tokens.sharedUsers(),
+                                                this::access,
+                                                this::superUsers,
+                                                nowMs)));
+        try {
+            this.logins =
+                    new Logins(
+                            config,
+                            new Passwords(broker.node().clusterKeys(), this::access),
+                            issuers,
+                            audit,
+                            nowMs,
+                            workers);
+        } catch (ConfigRefusedException e) {
+            issuers.ifPresent(TrustedIssuers::close);
+            throw e;
+        }
+        this.singleSignOn =
+                config.oauth()
+                        .filter(tokens -> tokens.client().isPresent())
+                        .map(tokens ->
+                                new SingleSignOn(
+                                        tokens,
+                                        issuers.orElseThrow(),
+                                        loginMemory,
+                                        nowMs,
+                                        workers));
+
         this.quotas = new Quotas(this::access, nowMs);
     }
 
@@ -135,6 +168,19 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
         return spelling;
     }
 
+    LoginMemory loginMemory() {
+        return loginMemory;
+    }
+
+    /** Empty without {@code oauth-client-id}. */
+    public Optional<SingleSignOn> singleSignOn() {
+        return singleSignOn;
+    }
+
+    Optional<TrustedIssuers> issuers() {
+        return issuers;
+    }
+
     Authorization authorization() {
         return authorization;
     }
@@ -145,8 +191,9 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     }
 
     @Override
-    public Caller caller(String principal, String host) {
-        return authorization.caller(config.isOff() ? Principals.ANONYMOUS : principal, host);
+    public Caller caller(UserGroups user, String host) {
+        return authorization.caller(
+                config.isOff() ? UserGroups.of(Principals.ANONYMOUS) : user, host);
     }
 
     /**
@@ -158,13 +205,15 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     }
 
     /**
-     * The user of a bearer token, which is checked as for OAUTHBEARER; empty if the token is
-     * invalid. Fails like {@link #verifyPassword}.
+     * The user of a bearer token, which is checked as for OAUTHBEARER; empty if the broker accepts
+     * no tokens. Fails with SASL_AUTHENTICATION_FAILED for an invalid token, and otherwise like
+     * {@link #verifyPassword}.
      */
     public CompletableFuture<Optional<TokenUser>> verifyToken(String token, String host) {
         return logins.verifyToken(token, host)
                 .thenApply(found -> {
-                    found.ifPresent(user -> spelling.authenticated(user.name()));
+                    found.ifPresent(valid ->
+                            spelling.authenticated(Principals.userOf(valid.user().principal())));
                     return found;
                 });
     }
@@ -199,5 +248,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     @Override
     public void close() {
         logins.close();
+        singleSignOn.ifPresent(SingleSignOn::close);
+        issuers.ifPresent(TrustedIssuers::close);
     }
 }

@@ -12,7 +12,6 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
@@ -25,12 +24,16 @@ import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Reads and changes the users, ACLs and quotas in the metadata log. Holds no state; any thread. */
+/**
+ * Reads and changes the users, roles, ACLs and quotas in the metadata log. Holds no state; any
+ * thread.
+ */
 public final class StoredAccess implements SecurityService {
     private static final Retry RETRY = Retry.every(500);
 
@@ -66,15 +69,34 @@ public final class StoredAccess implements SecurityService {
     }
 
     @Override
-    public AccessDecision decide(SecurityReport.Attempt attempt) {
-        spelling.require(Principals.userOf(attempt.principal()), Use.PERMISSION);
-        return authorization.decide(attempt);
+    public AccessDecision decide(SecurityReport.Attempt attempt, List<String> groups) {
+        return authorization.decide(attempt, groups);
+    }
+
+    @Override
+    public Optional<SignInClient> signInClient() {
+        return config.oauth()
+                .flatMap(tokens ->
+                        tokens.client()
+                                .map(client ->
+                                        new SignInClient(
+                                                tokens.issuers().getFirst().name(),
+                                                client.cliId(),
+                                                client.scopes())));
+    }
+
+    @Override
+    public void requireSpelling(String principal) {
+        spelling.requirePrincipal(principal);
     }
 
     @Override
     public void requireSpelling(AccessEdit edit) {
         if (edit instanceof AccessEdit.AddAcl added) {
-            spelling.require(Principals.userOf(added.acl().principal()), Use.PERMISSION);
+            requireSpelling(added.acl().principal());
+        } else if (edit instanceof AccessEdit.AddMember(var added)) {
+            requireSpelling(Principals.ofRole(added.role()));
+            requireSpelling(added.member());
         } else if (edit instanceof AccessEdit.SetQuota quota) {
             quota.entity().user().ifPresent(user -> spelling.require(user, Use.QUOTA));
         }
@@ -181,7 +203,7 @@ public final class StoredAccess implements SecurityService {
 
     private CompletableFuture<Void> submit(Caller caller, MetadataCommand.ChangeAccess command) {
         MetadataImage image = log.image();
-        if (image.level() < MetadataLevel.SECURITY) {
+        if (image.level() < command.level()) {
             return preview(
                     image, command); // Refuses. An older node could not even read the command.
         }
@@ -210,6 +232,9 @@ public final class StoredAccess implements SecurityService {
         return switch (edit) {
             case AccessEdit.AddAcl(var acl) -> caller.audited("add", "ACL " + acl, made);
             case AccessEdit.RemoveAcl(var acl) -> caller.audited("remove", "ACL " + acl, made);
+            case AccessEdit.AddMember(var member) -> caller.audited("add", member.toString(), made);
+            case AccessEdit.RemoveMember(var member) ->
+                    caller.audited("remove", member.toString(), made);
             case AccessEdit.SetCredential(var user, var credential) ->
                     caller.audited(
                             "set " + credential.mechanism().saslName(), "user " + user, made);

@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
@@ -32,6 +33,7 @@ final class DeadLetterChange {
     private final DeadLetterConfigs before;
     private final DeadLetterConfigs after;
     private final boolean storesAuthors;
+    private final boolean storesGroups;
 
     /** The dead-letter configs that the command sets or resets. */
     private final List<String> edited;
@@ -45,6 +47,7 @@ final class DeadLetterChange {
         this.before = new DeadLetterConfigs(image.configs(command.owner()));
         this.after = new DeadLetterConfigs(after);
         this.storesAuthors = image.level() >= MetadataLevel.SAFEGUARDS;
+        this.storesGroups = image.level() >= MetadataLevel.GROUPS_AND_ROLES;
         this.edited = editedBy(command);
     }
 
@@ -60,7 +63,11 @@ final class DeadLetterChange {
             return CompletableFuture.completedFuture(Set.<String>of())
                     .thenApply(topics -> checked(topics, Optional.empty()));
         }
-        var author = new DeadLetterConfigs.Author(caller.principal(), caller.host());
+        var author =
+                new DeadLetterConfigs.Author(
+                        new UserGroups(
+                                caller.principal(), storesGroups ? caller.groups() : List.of()),
+                        caller.host());
         return topicsOfGroup
                 .apply(command.owner().name())
                 .thenApply(topics -> checked(topics, Optional.of(author)));

@@ -159,6 +159,9 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
                             + textBytes(acl.principal())
                             + textBytes(acl.host());
         }
+        for (var member : access.members()) {
+            bytes += ACL_BYTES + textBytes(member.role()) + textBytes(member.member());
+        }
         for (var user : access.users().entrySet()) {
             bytes += textBytes(user.getKey()) + (long) CREDENTIAL_BYTES * user.getValue().size();
         }

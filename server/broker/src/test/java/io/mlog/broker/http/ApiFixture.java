@@ -50,7 +50,7 @@ final class ApiFixture implements Frontends, Pages {
 
     ApiFixture(String... flags) {
         BrokerConfig config = BrokerConfig.ofFlags(flags);
-        security = new Security(config, Unused.workers());
+        security = new Security(config, Unused.workers(), MemoryBudget.ofWholeHeap());
         security.follow(() -> access);
         readiness.become(Readiness.Phase.READY, "");
         FakeTopics topics = new FakeTopics();

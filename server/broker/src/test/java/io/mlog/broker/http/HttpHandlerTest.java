@@ -27,7 +27,10 @@ class HttpHandlerTest {
         HttpSite site =
                 new HttpSite(
                         BrokerConfig.ofFlags("--http-hosts=broker"),
-                        new Security(BrokerConfig.ofFlags(), Unused.workers()),
+                        new Security(
+                                BrokerConfig.ofFlags(),
+                                Unused.workers(),
+                                MemoryBudget.ofWholeHeap()),
                         readiness,
                         metrics,
                         MemoryBudget.ofWholeHeap(),

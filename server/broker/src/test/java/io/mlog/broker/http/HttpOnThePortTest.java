@@ -38,7 +38,10 @@ class HttpOnThePortTest {
         HttpSite site =
                 new HttpSite(
                         BrokerConfig.ofFlags(),
-                        new Security(BrokerConfig.ofFlags(), Unused.workers()),
+                        new Security(
+                                BrokerConfig.ofFlags(),
+                                Unused.workers(),
+                                MemoryBudget.ofWholeHeap()),
                         new Readiness(),
                         metrics,
                         MemoryBudget.ofWholeHeap(),
@@ -57,7 +60,10 @@ class HttpOnThePortTest {
                                 pipeline -> HttpHandler.install(pipeline, site, requests),
                                 metrics,
                                 requests,
-                                new Security(BrokerConfig.ofFlags(), Unused.workers()),
+                                new Security(
+                                        BrokerConfig.ofFlags(),
+                                        Unused.workers(),
+                                        MemoryBudget.ofWholeHeap()),
                                 Optional.empty(),
                                 MemoryBudget.ofWholeHeap()));
     }

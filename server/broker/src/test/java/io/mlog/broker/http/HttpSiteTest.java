@@ -77,7 +77,7 @@ class HttpSiteTest implements Frontends, Pages {
         List<Integer> expected =
                 switch (route) {
                     case HEALTH, READY, CAUGHT_UP, LOGIN -> List.of(200, 200, 200, 200);
-                    case LOGOUT -> List.of(303, 303, 303, 303);
+                    case LOGOUT, SIGN_IN, SIGNED_IN -> List.of(303, 303, 303, 303);
                     case METRICS -> List.of(401, 200, 403, 200);
                     case SAFE_TO_STOP -> List.of(401, 503, 403, 503);
                     case UNKNOWN -> List.of(404, 404, 404, 404);
@@ -383,7 +383,7 @@ class HttpSiteTest implements Frontends, Pages {
 
     private void start(String flags) {
         BrokerConfig config = BrokerConfig.ofFlags(flags.split(" ", -1));
-        security = new Security(config, Unused.workers());
+        security = new Security(config, Unused.workers(), MemoryBudget.ofWholeHeap());
         security.follow(() -> access);
         Readiness readiness = new Readiness();
         readiness.become(Readiness.Phase.READY, "");

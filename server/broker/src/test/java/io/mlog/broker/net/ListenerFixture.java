@@ -44,7 +44,7 @@ final class ListenerFixture implements AutoCloseable {
                 ListenerFixture::installHttp,
                 metrics,
                 requests,
-                new Security(BrokerConfig.ofFlags(), Unused.workers()),
+                new Security(BrokerConfig.ofFlags(), Unused.workers(), MemoryBudget.ofWholeHeap()),
                 Optional.empty(),
                 MemoryBudget.ofWholeHeap());
     }

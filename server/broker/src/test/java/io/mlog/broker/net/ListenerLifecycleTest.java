@@ -27,7 +27,10 @@ class ListenerLifecycleTest {
                             _ -> {},
                             first.metrics,
                             first.requests,
-                            new Security(BrokerConfig.ofFlags(), Unused.workers()),
+                            new Security(
+                                    BrokerConfig.ofFlags(),
+                                    Unused.workers(),
+                                    MemoryBudget.ofWholeHeap()),
                             Optional.empty(),
                             MemoryBudget.ofWholeHeap());
 

@@ -209,7 +209,10 @@ final class TestBroker implements AutoCloseable {
                                 pipeline -> {},
                                 metrics,
                                 requests,
-                                new Security(BrokerConfig.ofFlags(), Unused.workers()),
+                                new Security(
+                                        BrokerConfig.ofFlags(),
+                                        Unused.workers(),
+                                        MemoryBudget.ofWholeHeap()),
                                 Optional.empty(),
                                 MemoryBudget.ofWholeHeap()));
         FakeTopics topics =

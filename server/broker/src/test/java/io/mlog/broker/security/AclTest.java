@@ -55,7 +55,11 @@ final class AclTest {
             assertThatThrownBy(() -> producer.send(record("orders")).get())
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
             assertThat(broker.audit.lines())
-                    .contains(line("refused", "ann", "WRITE", "topic orders"));
+                    .contains(
+                            line("refused", "ann", "WRITE", "topic orders")
+                                    .replace(
+                                            "}",
+                                            ",\"acl\":\"deny User:ann from * to WRITE TOPIC *\"}"));
         }
     }
 

@@ -7,8 +7,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.mlog.config.SecurityConfig;
 import io.mlog.config.SettingFile;
+import io.mlog.core.access.AccessImage;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.LogLines;
 import io.mlog.protocol.Authenticate;
@@ -153,14 +153,14 @@ final class BearerTest {
 
     @Test
     void aTokenIsNotRejectedWhileTheIssuerDoesNotAnswer() throws Exception {
-        try (ServerSocket issuer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String keys = "http://127.0.0.1:" + issuer.getLocalPort() + "/keys";
+        try (ServerSocket issuer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TrustedIssuers trusted =
+                        oauth("http://127.0.0.1:" + issuer.getLocalPort() + "/keys", "sub")) {
 
-            BearerExchange exchange = new BearerExchange(oauth(keys, "sub"));
+            BearerExchange exchange = new BearerExchange(trusted);
 
             assertThat(exchange.step(message(signed(claims, key))))
                     .isInstanceOf(Exchange.Undecided.class);
-            exchange.close();
         }
     }
 
@@ -180,7 +180,8 @@ final class BearerTest {
 
         assertThat(exchange.step(message(signed(claims.replace("sub", "client_id"), key))))
                 .isInstanceOfSatisfying(
-                        Exchange.Vouched.class, done -> assertThat(done.user()).isEqualTo("ann"));
+                        Exchange.Vouched.class,
+                        done -> assertThat(done.user().principal()).isEqualTo("User:ann"));
         assertThat(exchange.step(message(signed(claims, key))))
                 .asString()
                 .contains("lacks the claim client_id");
@@ -235,7 +236,7 @@ final class BearerTest {
         issuer.start();
         AtomicLong nanos = new AtomicLong();
         try (var keys =
-                new IssuerKeys(
+                IssuerKeys.at(
                         "http://127.0.0.1:" + issuer.getAddress().getPort() + "/keys",
                         Optional.empty(),
                         nanos::get)) {
@@ -275,7 +276,7 @@ final class BearerTest {
         String address = "127.0.0.1:" + issuer.getAddress().getPort();
         try (var log = LogLines.of(IssuerKeys.class);
                 var keys =
-                        new IssuerKeys(
+                        IssuerKeys.at(
                                 "http://" + url.formatted(address),
                                 Optional.empty(),
                                 System::nanoTime)) {
@@ -305,8 +306,8 @@ final class BearerTest {
                         "oauth-ca",
                         Files.writeString(folder.resolve("issuer.pem"), own.certificatePem()));
         try (var log = LogLines.of(IssuerKeys.class);
-                var without = new IssuerKeys(url, Optional.empty(), System::nanoTime);
-                var with = new IssuerKeys(url, Optional.of(ca), System::nanoTime)) {
+                var without = IssuerKeys.at(url, Optional.empty(), System::nanoTime);
+                var with = IssuerKeys.at(url, Optional.of(ca), System::nanoTime)) {
             CompletableFuture.allOf(without.loaded(), with.loaded()).get();
 
             assertThat(with.keys()).hasSize(1);
@@ -338,8 +339,13 @@ final class BearerTest {
         return "n,,\1auth=Bearer " + token + "\1\1";
     }
 
-    private static SecurityConfig.OAuth oauth(String keys, String claim) {
-        return new SecurityConfig.OAuth(keys, Optional.empty(), "issuer", "mlog", claim);
+    private static TrustedIssuers oauth(String keys, String claim) {
+        return TrustedIssuersTest.trusting(
+                AccessImage.EMPTY,
+                "oauth-keys=" + keys,
+                "oauth-issuer=issuer",
+                "oauth-audience=mlog",
+                "oauth-principal-claim=" + claim);
     }
 
     private static String signed(String claims, PublicJsonWebKey key) throws JoseException {

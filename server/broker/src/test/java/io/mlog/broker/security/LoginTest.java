@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.UserGroups;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.Authenticate;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
@@ -196,6 +198,7 @@ final class LoginTest {
                 new Logins(
                         BrokerConfig.ofFlags().security(),
                         new Passwords(List.of(), () -> AccessImage.EMPTY),
+                        Optional.empty(),
                         new AuditLog(_ -> {}, () -> 0),
                         () -> 0,
                         Unused.workers())) {
@@ -207,7 +210,7 @@ final class LoginTest {
                     .asString()
                     .contains("too many authentication attempts");
             var ofAnother = logins.step(slow, new byte[0], "b");
-            checked.complete(new Exchange.Vouched("ann", 1));
+            checked.complete(new Exchange.Vouched(UserGroups.of("User:ann"), 1));
             assertThat(List.of(ofAnother.join(), logins.step(slow, new byte[0], "a").join()))
                     .containsOnly(checked.join());
         }

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.JaasOptions;
 import io.mlog.config.Secret;
+import io.mlog.core.access.UserGroups;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ListTopics;
+import io.mlog.services.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -81,7 +83,8 @@ final class NamedListenerSecurityTest {
                         "--cluster-key=" + SecuredBroker.CLUSTER_KEY,
                         "--super-users=User:ANONYMOUS;User:admin",
                         "--acls=" + acls);
-        try (Security security = new Security(config, Unused.workers())) {
+        try (Security security =
+                new Security(config, Unused.workers(), MemoryBudget.ofWholeHeap())) {
             assertThat(
                             Stream.of(
                                             Principals.ANONYMOUS,
@@ -89,7 +92,7 @@ final class NamedListenerSecurityTest {
                                             "User:other",
                                             Principals.NODE)
                                     .filter(principal ->
-                                            security.caller(principal, "127.0.0.1")
+                                            security.caller(UserGroups.of(principal), "127.0.0.1")
                                                     .checkCluster(Operation.CLUSTER_ACTION)))
                     .containsExactly(Principals.NODE);
         }
@@ -106,7 +109,8 @@ final class NamedListenerSecurityTest {
                         "--tls-ca=unread.pem",
                         "--tls-client-certificates=required");
         Optional<Peer.Certificate> shown = Optional.of(new Peer.Certificate("CN=shop", true));
-        try (Security security = new Security(config, Unused.workers())) {
+        try (Security security =
+                new Security(config, Unused.workers(), MemoryBudget.ofWholeHeap())) {
             assertThat(security.login(new Peer("127.0.0.1", "SSL", true, shown)).isStranger())
                     .isFalse();
             assertThat(

@@ -168,7 +168,11 @@ final class Needs {
     static final List<Row> JSON =
             each(
                     row("Authenticate DescribeCluster DescribeClock FindRaftLeader"),
-                    row("CallSchemaRegistry").as("(see Schema registry)"),
+                    row("DescribeCaller DescribeSignIn ForwardGroups"),
+                    row("ListRoles", "DESCRIBE CLUSTER"),
+                    row("ExplainAccess", "DESCRIBE CLUSTER").as("of another principal"),
+                    row("AlterRoles", "ALTER CLUSTER"),
+                    row("CallSchemaRegistry ForwardSchemaChange").as("(see Schema registry)"),
                     row("Produce ProduceBatch EncodeValues", "WRITE TOPIC"),
                     row("InitProducer", "IDEMPOTENT_WRITE CLUSTER"),
                     row("Fetch FetchBatch AwaitRecords Search DecodeRecords", "READ TOPIC"),

@@ -9,6 +9,7 @@ import io.mlog.core.access.Credential;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.ScramMechanism;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +35,7 @@ class PasswordChecksTest {
             new Logins(
                     CONFIG.security(),
                     new Passwords(CONFIG.node().clusterKeys(), this::access),
+                    Optional.empty(),
                     new AuditLog(_ -> {}, () -> nowMs),
                     () -> nowMs,
                     Unused.workers());

@@ -10,7 +10,6 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.kafka.security.PrincipalMapping;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +31,7 @@ class PrincipalSpellingTest {
                 Optional.of("RULE:^CN=(\\w+),O=shop$/$1/,RULE:^(.*,O=lab)$/$1/L,DEFAULT")
                         .filter(_ -> clients.contains("map"))
                         .map(PrincipalMapping::new),
-                () -> new AccessImage(Map.of("O = scram, CN = ann", Map.of()), Set.of(), Map.of()));
+                () -> AccessImage.EMPTY.withUsers(Map.of("O = scram, CN = ann", Map.of())));
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.mlog.broker.security.Needs.Row;
+import io.mlog.fixtures.TestIssuer;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.scale.ManualPage;
 import java.io.IOException;
@@ -40,8 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends every request, Kafka's in every version, as a client with exactly the rights of its row in
- * {@link Needs}, and then with each of them denied in turn. Also checks that every request charges
- * its memory. The rows generate the table of docs/reference/permissions.md.
+ * {@link Needs}, and then with each of them denied in turn, to the user and to a group of its
+ * token. Also checks that every request charges its memory. The rows generate the table of
+ * docs/reference/permissions.md.
  */
 @Tag("long")
 final class RequestAccessTest {
@@ -62,11 +64,22 @@ final class RequestAccessTest {
     private static final int HUGE_BYTES = 96 << 20;
 
     private static SecuredBroker broker;
+    private static TestIssuer issuer;
+
+    /** The token with which requests are sent; empty for anonymous ones. */
+    private static Optional<String> token = Optional.empty();
+
     private static ApiVersionsResponseData offered;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        broker = new SecuredBroker(folder, HUGE_BYTES, "acls=on", "fetch-max-wait-ms=0");
+        issuer = new TestIssuer();
+        broker =
+                new SecuredBroker(
+                        folder,
+                        HUGE_BYTES,
+                        issuer.settings(
+                                "acls=on", "fetch-max-wait-ms=0", "plain-without-tls=true"));
         try (var producer = broker.producer("admin", Map.of("transactional.id", "till"));
                 Wire wire = broker.plain()) {
             producer.initTransactions();
@@ -80,6 +93,7 @@ final class RequestAccessTest {
     @AfterAll
     static void stop() {
         broker.close();
+        issuer.close();
     }
 
     @Test
@@ -234,18 +248,20 @@ final class RequestAccessTest {
 
     private static void checkNeeds(Row row, Callable<List<String>> answers) throws Exception {
         for (String need : row.needs()) {
-            String type = typeOf(need);
             grant(
                     Stream.concat(
                             row.needs().stream().map("ALLOW "::concat), Stream.of("DENY " + need)));
-            assertThat(answers.call())
-                    .as("without " + need)
-                    .isNotEmpty()
-                    .allMatch(answer ->
-                            row.isList()
-                                    ? !answer.contains(NAMES.get(type))
-                                    : answer.contains(type + "_AUTHORIZATION_FAILED"));
+            checkDenied(row, need, answers);
+            grant("ann", row.needs().stream().map("ALLOW "::concat));
+            broker.addAcls("Group:eng", List.of("DENY " + need + " " + NAMES.get(typeOf(need))));
+            token = Optional.of(issuer.token("ann", "sales", "eng"));
+            try {
+                checkDenied(row, need, answers);
+            } finally {
+                token = Optional.empty();
+            }
         }
+
         grant(row.needs().stream().map("ALLOW "::concat));
         assertThat(answers.call())
                 .as("with " + row.needs())
@@ -255,14 +271,34 @@ final class RequestAccessTest {
                                 || answer.contains(NAMES.get(typeOf(row.needs().getFirst()))));
     }
 
+    private static void checkDenied(Row row, String need, Callable<List<String>> answers)
+            throws Exception {
+        String type = typeOf(need);
+        assertThat(answers.call())
+                .as("without %s%s", need, token.isPresent() ? " for a group" : "")
+                .isNotEmpty()
+                .allMatch(answer ->
+                        row.isList()
+                                ? !answer.contains(NAMES.get(type))
+                                : answer.contains(type + "_AUTHORIZATION_FAILED"));
+    }
+
+    private static Wire connect(SecuredBroker broker, boolean kafka) throws IOException {
+        Wire wire = broker.plain();
+        return token.isPresent() ? wire.withToken(token.get(), kafka) : wire;
+    }
+
     private static String typeOf(String need) {
         return need.substring(need.lastIndexOf(' ') + 1);
     }
 
     private static void grant(Stream<String> rules) throws Exception {
+        grant("ANONYMOUS", rules);
+    }
+
+    private static void grant(String user, Stream<String> rules) throws Exception {
         broker.admin().deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
-        broker.addAcls(
-                "ANONYMOUS", rules.map(rule -> rule + " " + NAMES.get(typeOf(rule))).toList());
+        broker.addAcls(user, rules.map(rule -> rule + " " + NAMES.get(typeOf(rule))).toList());
     }
 
     private static List<String> byKafka(Row row) throws IOException {
@@ -282,7 +318,7 @@ final class RequestAccessTest {
                 version++) {
             Map<String, Object> values = new HashMap<>(row.values());
             values.putIfAbsent("topic_id", KafkaSamples.id(broker.topic("orders")));
-            try (Wire wire = broker.plain()) {
+            try (Wire wire = connect(broker, true)) {
                 if (api == ApiKeys.SHARE_ACKNOWLEDGE) {
                     Map<String, Object> opening = new HashMap<>(Needs.SHARE_FETCH.values());
                     opening.put("topic_id", KafkaSamples.id(broker.topic("orders")));
@@ -325,7 +361,7 @@ final class RequestAccessTest {
     }
 
     private static String send(SecuredBroker broker, String json) throws IOException {
-        try (Wire wire = broker.plain()) {
+        try (Wire wire = connect(broker, false)) {
             return wire.json(json);
         }
     }

@@ -8,6 +8,7 @@ import io.mlog.broker.net.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.fixtures.LogLines;
+import io.mlog.model.Principals;
 import io.mlog.storage.file.RealFileStore;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -172,7 +173,7 @@ final class SecuredBroker implements AutoCloseable {
         return server.topics().ensureExists(name).join();
     }
 
-    /** Rules such as {@code ALLOW READ TOPIC orders}, for one user. */
+    /** Rules such as {@code ALLOW READ TOPIC orders}, for one user, group or role. */
     void addAcls(String user, List<String> rules) throws Exception {
         admin().createAcls(
                         rules.stream()
@@ -184,7 +185,9 @@ final class SecuredBroker implements AutoCloseable {
                                                         words[3],
                                                         PatternType.LITERAL),
                                                 new AccessControlEntry(
-                                                        "User:" + user,
+                                                        Principals.isPrincipal(user)
+                                                                ? user
+                                                                : "User:" + user,
                                                         "*",
                                                         AclOperation.valueOf(words[1]),
                                                         AclPermissionType.valueOf(words[0]))))

@@ -53,7 +53,7 @@ final class TlsStreamTest {
                         Unused.service(HttpProtocol.class),
                         new Metrics(),
                         new RequestMetrics(),
-                        new Security(config, Unused.workers()),
+                        new Security(config, Unused.workers(), MemoryBudget.ofWholeHeap()),
                         config.security()
                                 .tls()
                                 .map(tls -> new Certificates(tls, true, InstantSource.system())),

@@ -1,6 +1,7 @@
 package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.Authenticate;
@@ -19,8 +20,11 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
@@ -129,5 +133,24 @@ final class Wire implements AutoCloseable {
     @Override
     public void close() throws IOException {
         socket.close();
+    }
+
+    /** Authenticates with a token, or again with another one. */
+    Wire withToken(String token, boolean kafka) throws IOException {
+        String message = BearerExchange.messageWith(token);
+        if (kafka) {
+            ask(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), 1);
+            assertThat(
+                            ask(
+                                            new SaslAuthenticateRequestData()
+                                                    .setAuthBytes(message.getBytes(UTF_8)),
+                                            1)
+                                    .errorCounts())
+                    .containsOnlyKeys(Errors.NONE);
+        } else {
+            assertThat(authenticate("OAUTHBEARER", message))
+                    .isInstanceOf(Authenticate.Response.class);
+        }
+        return this;
     }
 }

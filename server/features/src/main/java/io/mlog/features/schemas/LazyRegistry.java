@@ -1,6 +1,7 @@
 package io.mlog.features.schemas;
 
 import io.mlog.config.SchemaSettings;
+import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
@@ -160,14 +161,14 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
     }
 
     @Override
-    public CompletableFuture<Response> forwarded(Request request, String principal, String host) {
+    public CompletableFuture<Response> forwarded(Request request, UserGroups user, String host) {
         if (request.caller().principal().equals(Principals.NODE)) {
             return call(
                     new Request(
                             request.method(),
                             request.uri(),
                             request.body(),
-                            broker.callers().caller(principal, host),
+                            broker.callers().caller(user, host),
                             host),
                     true);
         }

@@ -31,6 +31,7 @@ import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.ForwardSchemaChange;
 import io.mlog.protocol.NewRecord;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.schemas.log.RegistryLog;
@@ -349,27 +350,45 @@ final class SchemasTopic implements RegistryLog {
                 new Authenticate.OnBehalfOf(request.caller().principal(), request.host());
         // Without a leader this throws, so the caller knows that nothing was sent.
         Route current = Route.to(leader.address());
-        return broker.client()
-                .call(
-                        CHANGES,
-                        current,
-                        new CallSchemaRegistry.Request(
-                                request.method(),
-                                request.uri(),
-                                request.body(),
-                                Optional.of(caller)),
-                        FORWARD_TIMEOUT_MS)
-                .handle((response, failure) -> {
-                    if (failure == null) {
-                        return new RegistryApi.Response(response.status(), response.body());
-                    }
-                    throw MlogException.causeOf(failure) instanceof MlogException refusal
-                                    && refusal.code() == ErrorCode.UNKNOWN_TYPE
-                            ? notPermitted(
-                                    "the leader of %s runs a release without a schema registry: upgrade every broker"
-                                            .formatted(topic()))
-                            : new CompletionException(failure);
-                });
+        List<String> groups = request.caller().groups();
+        // An earlier release would ignore a new field, and with it the denials of the groups.
+        CompletableFuture<RegistryApi.Response> sent =
+                groups.isEmpty()
+                        ? broker.client()
+                                .call(
+                                        CHANGES,
+                                        current,
+                                        new CallSchemaRegistry.Request(
+                                                request.method(),
+                                                request.uri(),
+                                                request.body(),
+                                                Optional.of(caller)),
+                                        FORWARD_TIMEOUT_MS)
+                                .thenApply(done ->
+                                        new RegistryApi.Response(done.status(), done.body()))
+                        : broker.client()
+                                .call(
+                                        CHANGES,
+                                        current,
+                                        new ForwardSchemaChange.Request(
+                                                request.method(),
+                                                request.uri(),
+                                                request.body(),
+                                                caller,
+                                                groups),
+                                        FORWARD_TIMEOUT_MS)
+                                .thenApply(done ->
+                                        new RegistryApi.Response(done.status(), done.body()));
+        return sent.exceptionally(failure -> {
+            throw MlogException.causeOf(failure) instanceof MlogException refusal
+                            && refusal.code() == ErrorCode.UNKNOWN_TYPE
+                    ? notPermitted(
+                            "the leader of %s runs a release without %s: upgrade every broker"
+                                    .formatted(
+                                            topic(),
+                                            groups.isEmpty() ? "a schema registry" : "groups"))
+                    : new CompletionException(MlogException.causeOf(failure));
+        });
     }
 
     private static MlogException notPermitted(String why) {

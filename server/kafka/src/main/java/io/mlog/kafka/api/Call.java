@@ -31,6 +31,7 @@ public final class Call {
     private final KafkaConnection connection;
     private final Consumer<KafkaReply> reply;
     private final AccessImage checked;
+    private final Caller checkedFor;
     private final AtomicBoolean answered = new AtomicBoolean();
     private String clientId = "";
     private boolean ofBroker;
@@ -52,6 +53,7 @@ public final class Call {
         this.connection = connection;
         this.reply = reply;
         this.checked = connection.login().access();
+        this.checkedFor = connection.login().caller();
     }
 
     public short version() {
@@ -70,6 +72,11 @@ public final class Call {
     /** The users and ACLs at the arrival of the request. */
     public AccessImage checkedAccess() {
         return checked;
+    }
+
+    /** The caller at the arrival of the request. Re-authentication can change the groups. */
+    public Caller checkedCaller() {
+        return checkedFor;
     }
 
     /** False, with an audit line, once the user is deleted or the session has expired. */

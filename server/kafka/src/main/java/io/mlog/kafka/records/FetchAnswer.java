@@ -179,7 +179,7 @@ final class FetchAnswer {
     /** Fills the waiting entries, in the command's order, and answers. */
     void fillAndSend(List<PartitionFetched> found, RecordService records) {
         List<PartitionFetched> fetched =
-                call.connection().login().needsRecheck(call.checkedAccess())
+                call.connection().login().needsRecheck(call.checkedAccess(), call.checkedCaller())
                         ? stillAllowed(found)
                         : found;
         KafkaReply reply;

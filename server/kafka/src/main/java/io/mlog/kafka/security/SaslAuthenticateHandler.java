@@ -71,7 +71,10 @@ public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticat
         frame.get(token);
         ServiceFutures.settle(
                         () -> login.step(token),
-                        step -> bare(step.bytes()),
+                        step ->
+                                step.token() == null
+                                        ? new KafkaReply.Nothing(VERSIONS.api())
+                                        : bare(step.bytes()),
                         refusal ->
                                 new KafkaReply.Close(
                                         VERSIONS.api(),

@@ -15,6 +15,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
+import io.mlog.services.Caller;
 import io.mlog.services.Login;
 import io.mlog.services.Services;
 import io.mlog.services.ShareService;
@@ -46,6 +47,7 @@ final class ShareCall {
     private Uuid lastTopicId = Uuid.ZERO_UUID;
     private volatile boolean revoked;
     private volatile AccessImage checked;
+    private volatile Caller checkedFor;
 
     /** The result of a partition's acknowledgements; empty if they are stored. */
     record Outcome(PartitionKey key, Optional<Refusal> refusal) {}
@@ -71,6 +73,7 @@ final class ShareCall {
         this.request = request;
         this.call = call;
         this.checked = call.checkedAccess();
+        this.checkedFor = call.checkedCaller();
         this.member = new Member(group, memberId);
         this.image = services.topics().metadata();
         try {
@@ -133,10 +136,12 @@ final class ShareCall {
     /** Whether a fetch that was allowed to read these partitions still is. Any thread. */
     boolean isStillAllowed(List<TopicPartition> partitions) {
         Login login = call.connection().login();
-        if (!revoked && login.needsRecheck(checked)) {
+        if (!revoked && login.needsRecheck(checked, checkedFor)) {
             AccessImage current = login.access();
+            Caller caller = login.caller();
             if (mayRead(partitions)) {
                 checked = current;
+                checkedFor = caller;
             } else {
                 revoked = true;
             }

@@ -1,5 +1,6 @@
 package io.mlog.shares.deadletter;
 
+import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.KafkaErrors;
@@ -165,7 +166,8 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                             + "', the broker's dead-letter-topic-prefix",
                     replaceCommand(letters));
         }
-        if (name.equals(broker.callers().caller(Principals.NODE, "").schemasTopic())) {
+        if (name.equals(
+                broker.callers().caller(UserGroups.of(Principals.NODE), "").schemasTopic())) {
             throw misconfigured(letters, "stores the schema registry", replaceCommand(letters));
         }
         Optional<TopicImage> known = broker.image().topic(name).filter(DeadLetterTopics::isEnabled);

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The body of a backup. Credentials are never stored in plaintext: without a cluster key they are
@@ -22,7 +21,7 @@ import java.util.Set;
  * -  - the metadata snapshot without the users
  * </pre>
  *
- * @param image with ACLs and quotas, but without users
+ * @param image with ACLs, roles and quotas, but without users
  * @param users how many users the cluster had
  */
 public record BackupContents(MetadataImage image, int users, ByteBuffer encrypted) {
@@ -50,7 +49,7 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 1,
                 0,
                 Map.of(),
-                new AccessImage(image.access().users(), Set.of(), Map.of()));
+                AccessImage.EMPTY.withUsers(image.access().users()));
     }
 
     private static MetadataImage withoutUsers(MetadataImage image) {
@@ -65,7 +64,7 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 image.nextBrokerId(),
                 image.nextProducerId(),
                 image.configs(),
-                new AccessImage(Map.of(), image.access().acls(), image.access().quotas()),
+                image.access().withUsers(Map.of()),
                 image.balance(),
                 image.remote(),
                 image.schemaIds(),
@@ -96,7 +95,9 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
         return users > 0 && !encrypted.hasRemaining();
     }
 
-    /** The ACLs, the quotas and the stored users. Empty if the cipher has the wrong key. */
+    /**
+     * The ACLs, the roles, the quotas and the stored users. Empty if the cipher has the wrong key.
+     */
     public Optional<AccessImage> access(BackupCipher cipher) {
         AccessImage open = image.access();
         if (!encrypted.hasRemaining()) {
@@ -106,7 +107,7 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
         encrypted.duplicate().get(bytes);
         return cipher.decrypt(bytes)
                 .map(plaintext -> ImageCodec.decode(ByteBuffer.wrap(plaintext)).access().users())
-                .map(stored -> new AccessImage(stored, open.acls(), open.quotas()));
+                .map(open::withUsers);
     }
 
     ByteBuffer encode() {

@@ -1,11 +1,13 @@
 package io.mlog.tiering.restore;
 
+import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -56,6 +58,7 @@ final class RestorePlan {
         this.source = found.contents().image();
         this.schemasTopic = context.settings().schemasTopic();
         check();
+        requireVersionFor(source, context.log().image().level());
         this.leftOut = new LeftOutPartitions(order.withoutRecords(), source);
         this.access =
                 order.withoutUsers()
@@ -76,6 +79,21 @@ final class RestorePlan {
                             .formatted(
                                     source.clusterId(),
                                     source.remote().restore().orElseThrow().source()));
+        }
+    }
+
+    /** Omitting the denials of groups and roles would open topics. */
+    private static void requireVersionFor(MetadataImage source, int level) {
+        boolean hasGroups =
+                source.access().asEdits().stream().anyMatch(AccessEdit::namesGroupOrRole)
+                        || source.configs().values().stream()
+                                .map(DeadLetterConfigs::new)
+                                .anyMatch(DeadLetterConfigs::hasAuthorWithGroups);
+        if (hasGroups && level < MetadataLevel.GROUPS_AND_ROLES) {
+            throw new MlogException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the backup has groups or roles, which need metadata version %d, but the cluster is at metadata version %d: upgrade every broker, and remove max-metadata-version"
+                            .formatted(MetadataLevel.GROUPS_AND_ROLES, level));
         }
     }
 

@@ -47,9 +47,13 @@ final class RestoredSettings {
         return switch (edit) {
             case AccessEdit.SetCredential set -> target.users().containsKey(set.user());
             case AccessEdit.AddAcl add -> target.acls().contains(add.acl());
+            case AccessEdit.AddMember add -> target.members().contains(add.member());
             case AccessEdit.SetQuota set ->
                     target.quotas().getOrDefault(set.entity(), Map.of()).containsKey(set.key());
-            case AccessEdit.RemoveAcl _, AccessEdit.RemoveCredential _, AccessEdit.RemoveQuota _ ->
+            case AccessEdit.RemoveAcl _,
+                    AccessEdit.RemoveMember _,
+                    AccessEdit.RemoveCredential _,
+                    AccessEdit.RemoveQuota _ ->
                     false;
         };
     }

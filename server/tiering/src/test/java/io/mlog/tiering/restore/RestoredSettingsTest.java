@@ -8,16 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
+import io.mlog.core.access.UserGroups;
+import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.Acl;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
 import io.mlog.tiering.StoredCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RestoredSettingsTest {
@@ -133,5 +142,43 @@ class RestoredSettingsTest {
         RestoredSettings.configs(source, cluster.image()).forEach(cluster::apply);
 
         assertThat(cluster.image().configs(ConfigOwner.ALL_BROKERS)).containsOnlyKeys("a");
+    }
+
+    @Test
+    void rolesAndTheGroupsOfAnAuthorAreRestored() {
+        AccessImage source =
+                AccessImage.EMPTY.with(
+                        List.of(
+                                new AccessEdit.AddMember(new RoleMember("billing", "Group:/eng")),
+                                new AccessEdit.AddAcl(
+                                        new Acl(
+                                                ResourceType.TOPIC,
+                                                "pay",
+                                                false,
+                                                "Role:billing",
+                                                Acl.ANY,
+                                                Operation.READ,
+                                                false))));
+        var author =
+                new DeadLetterConfigs.Author(
+                        UserGroups.of(
+                                "User:ann lee",
+                                IntStream.range(0, 500)
+                                        .mapToObj(i -> "Group:a long name " + i)
+                                        .toList()),
+                        "::1");
+
+        RestoredSettings.access(source, cluster.image().access()).forEach(cluster::apply);
+        RestoredSettings.configs(
+                        Map.of(
+                                ConfigOwner.group("g"),
+                                Map.of(TOPIC, "dlq.g", authorEntry(TOPIC), author.text())),
+                        cluster.image())
+                .forEach(cluster::apply);
+        MetadataImage backup =
+                ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(cluster.image())));
+
+        assertThat(backup.access()).isEqualTo(source);
+        assertThat(DeadLetterConfigs.of(backup, "g").author(TOPIC)).hasValue(author);
     }
 }

@@ -1,0 +1,18 @@
+package io.mlog.broker.security;
+
+import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
+
+/**
+ * Reports identity providers that cannot be used, and tokens with the name of a password user. Any
+ * thread.
+ */
+public record ProviderFindings(Security security) implements Feature {
+    @Override
+    public void report(FindingReport report) {
+        if (report.coversCluster()) {
+            security.issuers().ifPresent(issuers -> issuers.report(report));
+            security.singleSignOn().ifPresent(console -> console.report(report));
+        }
+    }
+}

@@ -1,0 +1,257 @@
+package io.mlog.broker.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mlog.config.TokenConfig;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.FindingCause;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.oauth.Provider;
+import io.mlog.protocol.oauth.ProviderHttp;
+import io.mlog.protocol.oauth.Tokens;
+import io.mlog.services.FindingReport;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
+import io.mlog.services.text.Redaction;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The console as a client of an OpenID Connect provider: the authorization code flow with PKCE, and
+ * refresh tokens. Any thread; never blocks. Its futures fail with {@link MlogException}:
+ * SASL_AUTHENTICATION_FAILED if the provider or the broker rejects the user, and otherwise
+ * REQUEST_TIMED_OUT.
+ */
+public final class SingleSignOn implements AutoCloseable {
+    private static final int THREADS = 4;
+    private static final int MAX_WAITING_CODES = 50;
+    private static final int MAX_WAITING_REFRESHES = 1000;
+
+    /**
+     * A failed request to the token endpoint is reported for this long, unless another succeeds.
+     */
+    private static final long REPORTED_MS = 300_000;
+
+    private final TokenConfig.Client client;
+    private final String issuer;
+    private final TrustedIssuers issuers;
+    private final IssuerKeys discovery;
+    private final boolean ownsDiscovery;
+    private final ProviderHttp http;
+    private final LoginMemory memory;
+    private final LongSupplier nowMs;
+    private final ExecutorService forCodes;
+
+    /** Its own, so that strangers who send codes end no session. */
+    private final ExecutorService forRefreshes;
+
+    private volatile @Nullable Outage outage;
+
+    private record Outage(String problem, long atMs) {}
+
+    /** The values that bind the two halves of one sign-in. */
+    public record Attempt(String redirectUri, String state, String nonce, String verifier) {}
+
+    /** A verified response of the token endpoint. */
+    record Grant(Exchange.Vouched vouched, Optional<String> refreshToken) {}
+
+    SingleSignOn(
+            TokenConfig config,
+            TrustedIssuers issuers,
+            LoginMemory memory,
+            LongSupplier nowMs,
+            Workers workers) {
+        this.client = config.client().orElseThrow();
+        this.issuer = config.issuers().getFirst().name();
+        this.issuers = issuers;
+        this.ownsDiscovery = issuers.discovery().isEmpty();
+        this.discovery =
+                issuers.discovery().orElseGet(() -> IssuerKeys.discovered(issuer, config.ca()));
+        this.http = IssuerKeys.http(config.ca());
+        this.memory = memory;
+        this.nowMs = nowMs;
+        this.forCodes = workers.bounded("mlog-sign-in-", THREADS, MAX_WAITING_CODES, OnFailure.LOG);
+        this.forRefreshes =
+                workers.bounded("mlog-refresh-", THREADS, MAX_WAITING_REFRESHES, OnFailure.LOG);
+        if (List.of(client.id(), client.cliId()).contains(config.issuers().getFirst().audience())) {
+            LoggerFactory.getLogger(SingleSignOn.class)
+                    .warn(
+                            "oauth-audience equals the client ID, so only their claims separate ID tokens from access tokens: use another audience if the provider allows it");
+        }
+    }
+
+    /** The provider's page at which the browser signs in. */
+    public CompletableFuture<String> authorizationUrl(Attempt attempt) {
+        Map<String, String> query = new HashMap<>(Provider.challengeOf(attempt.verifier));
+        query.putAll(
+                Map.of(
+                        "response_type",
+                        "code",
+                        "client_id",
+                        client.id(),
+                        "scope",
+                        client.scopes(),
+                        "redirect_uri",
+                        attempt.redirectUri,
+                        "state",
+                        attempt.state,
+                        "nonce",
+                        attempt.nonce));
+        CompletableFuture<?> discovered =
+                discovery.provider().isPresent() || discovery.areCurrent()
+                        ? CompletableFuture.completedFuture(true)
+                        : discovery.loaded();
+        return discovered.thenApply(_ -> {
+            try {
+                String page = provider().endpoint(Provider.AUTHORIZATION);
+                return page + (page.contains("?") ? "&" : "?") + ProviderHttp.encoded(query);
+            } catch (IOException e) {
+                throw unavailable(e);
+            }
+        });
+    }
+
+    /**
+     * Exchanges the code that the browser has brought.
+     *
+     * @param namedIssuer the parameter {@code iss} of RFC 9207
+     */
+    public CompletableFuture<ProviderSession> finish(
+            Attempt attempt, String code, Optional<String> namedIssuer) {
+        if (!namedIssuer.orElse(issuer).equals(issuer)) {
+            return CompletableFuture.failedFuture(
+                    rejected("the response is from another issuer than oauth-issuer"));
+        }
+        return request(
+                        forCodes,
+                        Map.of(
+                                "grant_type",
+                                "authorization_code",
+                                "code",
+                                code,
+                                "redirect_uri",
+                                attempt.redirectUri,
+                                "code_verifier",
+                                attempt.verifier),
+                        Optional.of(attempt.nonce))
+                .thenApply(grant -> new ProviderSession(grant, this::refresh, memory, nowMs));
+    }
+
+    private CompletableFuture<Grant> refresh(String token) {
+        return request(
+                forRefreshes,
+                Map.of("grant_type", "refresh_token", "refresh_token", token),
+                Optional.empty());
+    }
+
+    private CompletableFuture<Grant> request(
+            Executor threads, Map<String, String> grant, Optional<String> nonce) {
+        try {
+            return CompletableFuture.supplyAsync(() -> verified(tokensFor(grant), nonce), threads);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "too many sign-ins are waiting for the identity provider"));
+        }
+    }
+
+    private Tokens tokensFor(Map<String, String> grant) {
+        try {
+            Provider provider = provider();
+            Map<String, String> form = new HashMap<>(grant);
+            Optional<String> basic =
+                    client.secret()
+                            .filter(_ -> provider.takesBasic())
+                            .map(secret ->
+                                    URLEncoder.encode(client.id(), UTF_8)
+                                            + ":"
+                                            + URLEncoder.encode(secret.text(), UTF_8))
+                            .map(pair ->
+                                    "Basic "
+                                            + Base64.getEncoder()
+                                                    .encodeToString(pair.getBytes(UTF_8)));
+            if (basic.isEmpty()) {
+                form.put("client_id", client.id());
+                client.secret().ifPresent(secret -> form.put("client_secret", secret.text()));
+            }
+            Tokens tokens = Tokens.request(http, provider.endpoint(Provider.TOKEN), basic, form);
+            outage = null;
+            return tokens;
+        } catch (IOException e) {
+            if (e instanceof ProviderHttp.Rejected rejection
+                    && rejection.status() < 500
+                    && !rejection.error().isEmpty()) {
+                throw rejected(
+                        "the identity provider rejects the request (%s)".formatted(e.getMessage()));
+            }
+            outage = new Outage(ProviderHttp.shown(e.getMessage()), nowMs.getAsLong());
+            throw unavailable(e);
+        }
+    }
+
+    private Grant verified(Tokens tokens, Optional<String> nonce) {
+        Exchange.Outcome outcome = issuers.verifySignIn(tokens, nonce);
+        if (outcome instanceof Exchange.Undecided) {
+            issuers.keysLoaded().join();
+            outcome = issuers.verifySignIn(tokens, nonce);
+        }
+        if (outcome instanceof Exchange.Vouched vouched) {
+            return new Grant(vouched, tokens.refresh());
+        }
+        throw outcome instanceof Exchange.Failed failed
+                ? rejected(failed.why())
+                : ((Exchange.Undecided) outcome).retriableError();
+    }
+
+    private Provider provider() throws IOException {
+        return discovery
+                .provider()
+                .orElseThrow(() ->
+                        new IOException(
+                                "its discovery document is not loaded; mlog why has the cause"));
+    }
+
+    private static MlogException rejected(String why) {
+        return new MlogException(ErrorCode.SASL_AUTHENTICATION_FAILED, why);
+    }
+
+    private static MlogException unavailable(IOException cause) {
+        return new MlogException(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "the identity provider is unavailable (%s)"
+                        .formatted(ProviderHttp.shown(cause.getMessage())));
+    }
+
+    void report(FindingReport report) {
+        Outage last = outage;
+        if (!(ownsDiscovery && discovery.report(report))
+                && last != null
+                && nowMs.getAsLong() - last.atMs < REPORTED_MS) {
+            report.broker(
+                    FindingReport.Level.WARNING,
+                    FindingCause.PROVIDER_UNREACHABLE,
+                    "The token endpoint of the identity provider at %s cannot be used (%s), so the console's single sign-on fails. Passwords still work. Check the provider."
+                            .formatted(Redaction.ofUrl(issuer), last.problem));
+        }
+    }
+
+    @Override
+    public void close() {
+        forCodes.shutdownNow();
+        forRefreshes.shutdownNow();
+        discovery.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.mlog.broker.security;
+
+import io.mlog.broker.security.TokenVerifier.Rejection;
+import io.mlog.config.TokenConfig;
+import io.mlog.core.access.UserGroups;
+import io.mlog.model.Principals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the user and the groups from the claims of a verified token. No I/O. */
+final class TokenClaims {
+    static final int MAX_GROUPS = 500;
+
+    /** With its prefixes, such a name still fits into an ACL. */
+    static final int MAX_NAME_CHARS = 440;
+
+    private static final Pattern SERVICE_ACCOUNT =
+            Pattern.compile("system:serviceaccount:([a-z0-9.-]{1,63}):[a-z0-9.-]{1,253}");
+
+    private final Map<String, Object> claims;
+    private final String type;
+
+    /** {@code type} is the header {@code typ}, or empty. */
+    TokenClaims(Map<String, Object> claims, String type) {
+        this.claims = claims;
+        this.type = type;
+    }
+
+    /** The user of an OAuth provider. No name in another issuer's prefix is returned. */
+    UserGroups user(TokenConfig config, TokenConfig.Issuer issuer) throws Rejection {
+        String claim = config.principalClaim();
+        if (claims.get(claim) == null) {
+            throw new Rejection("the token lacks the claim " + claim);
+        }
+        String name = issuer.userPrefix() + name(claims.get(claim), claim);
+        List<String> foreign =
+                issuer.groupPrefix().isEmpty() ? config.reservedPrefixes() : List.of();
+        if (Principals.isReserved(name) || foreign.stream().anyMatch(name::startsWith)) {
+            throw new Rejection(
+                    new Exchange.Failed(
+                            name,
+                            "the token's subject cannot authenticate as the requested user, because the name is reserved: set oauth-user-prefix"));
+        }
+        return UserGroups.of(
+                Principals.ofUser(name),
+                groups(config.groupsClaim()).stream()
+                        .map(group -> issuer.groupPrefix() + group)
+                        .filter(group -> foreign.stream().noneMatch(group::startsWith))
+                        .map(Principals::ofGroup)
+                        .toList());
+    }
+
+    /** The user of a Kubernetes token, with the groups that Kubernetes gives it. */
+    UserGroups serviceAccount() throws Rejection {
+        Matcher account = SERVICE_ACCOUNT.matcher(String.valueOf(claims.get("sub")));
+        if (!account.matches()) {
+            throw new Rejection("the subject of the Kubernetes token is not a service account");
+        }
+        String all = Principals.ofGroup("system:serviceaccounts");
+        return UserGroups.of(
+                Principals.ofUser(account.group()), List.of(all, all + ":" + account.group(1)));
+    }
+
+    /**
+     * No standard separates the two kinds of token, so this recognizes the marks of common
+     * providers.
+     *
+     * @param clientIds the clients whose ID tokens have them as the audience
+     */
+    boolean isIdToken(List<String> clientIds) {
+        if (type.matches("(?i)(application/)?at\\+jwt")
+                || "Bearer".equals(claims.get("typ"))
+                || "access".equals(claims.get("token_use"))) {
+            return false;
+        }
+        Object audience = claims.get("aud");
+        boolean forClient =
+                clientIds.stream()
+                        .anyMatch(id ->
+                                id.equals(audience)
+                                        || (audience instanceof List<?> all && all.contains(id)));
+        return "ID".equals(claims.get("typ"))
+                || "id".equals(claims.get("token_use"))
+                || hasAny("at_hash", "c_hash", "nonce")
+                || (forClient && !hasAny("scope", "scp", "azpacr", "appidacr"));
+    }
+
+    private boolean hasAny(String... names) {
+        return Stream.of(names).anyMatch(claims::containsKey);
+    }
+
+    /** Dropping a group could lift a denial, so every doubt rejects the token. */
+    private List<String> groups(List<String> path) throws Rejection {
+        if (path.isEmpty()) {
+            return List.of();
+        }
+        Object value = claims;
+        for (String name : path) {
+            if (value != null && !(value instanceof Map)) {
+                throw new Rejection(
+                        "oauth-groups-claim leads into a claim of the token that is not an object");
+            }
+            value = value == null ? null : ((Map<?, ?>) value).get(name);
+        }
+        if (value == null) {
+            if ((claims.get("_claim_names") instanceof Map<?, ?> elsewhere
+                            && elsewhere.containsKey(path.getFirst()))
+                    || (path.equals(List.of("groups")) && hasAny("hasgroups"))) {
+                throw new Rejection(
+                        "the provider has left the groups out of the token, because the user has too many: make it send only the groups that mlog needs");
+            }
+            return List.of();
+        }
+        List<?> given =
+                switch (value) {
+                    case List<?> list -> list;
+                    case String text ->
+                            Stream.of(text.split(",", -1))
+                                    .map(String::strip)
+                                    .filter(name -> !name.isEmpty())
+                                    .toList();
+                    default ->
+                            throw new Rejection(
+                                    "the claim of oauth-groups-claim is neither a list nor a text");
+                };
+        if (given.size() > MAX_GROUPS) {
+            throw new Rejection(
+                    "the token has %d groups, and the limit is %d: make the provider send only the groups that mlog needs"
+                            .formatted(given.size(), MAX_GROUPS));
+        }
+        List<String> groups = new ArrayList<>();
+        for (Object group : given) {
+            groups.add(name(group, "group"));
+        }
+        return groups;
+    }
+
+    private static String name(@Nullable Object value, String what) throws Rejection {
+        if (value instanceof String name
+                && !name.isEmpty()
+                && name.length() <= MAX_NAME_CHARS
+                && name.chars().noneMatch(Character::isISOControl)) {
+            return name;
+        }
+        throw new Rejection(
+                "the token's %s is malformed: it must be a text of 1 to %d characters without control characters"
+                        .formatted(what, MAX_NAME_CHARS));
+    }
+}

@@ -1,0 +1,208 @@
+package io.mlog.broker.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.TokenConfig;
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.UserGroups;
+import io.mlog.fixtures.TestIssuer;
+import io.mlog.protocol.JsonTree;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which tokens are accepted, and which user and groups they yield. */
+final class TrustedIssuersTest {
+    private static final AccessImage PASSWORDS =
+            AccessImage.EMPTY.withUsers(Map.of("admin", Map.of(), "shop", Map.of()));
+
+    private static TestIssuer issuer;
+    private static TestIssuer partner;
+
+    @BeforeAll
+    static void start() throws Exception {
+        issuer = new TestIssuer();
+        partner = new TestIssuer();
+    }
+
+    @AfterAll
+    static void stop() {
+        issuer.close();
+        partner.close();
+    }
+
+    static TrustedIssuers trusting(AccessImage users, String... settings) {
+        TokenConfig config =
+                BrokerConfig.ofFlags(
+                                Stream.concat(
+                                                Stream.of(
+                                                        "login=required",
+                                                        "cluster-key=" + SecuredBroker.CLUSTER_KEY),
+                                                Stream.of(settings))
+                                        .map("--"::concat)
+                                        .toArray(String[]::new))
+                        .security()
+                        .oauth()
+                        .orElseThrow();
+        return new TrustedIssuers(
+                config,
+                new SharedNames(
+                        config.sharedUsers(), () -> users, () -> Set.of("User:admin"), () -> 0));
+    }
+
+    /** The user and the groups, or why the token is rejected. */
+    private static String outcome(String token, String... settings) {
+        try (TrustedIssuers trusted = trusting(PASSWORDS, settings)) {
+            trusted.keysLoaded().join();
+            Exchange.Outcome outcome = trusted.verify(token, Optional.empty());
+            return outcome instanceof Exchange.Vouched(UserGroups user, long _)
+                    ? user.principal() + " " + user.groups()
+                    : ((Exchange.Failed) outcome).why();
+        }
+    }
+
+    private static String withClaims(String json, String... settings) {
+        Map<String, Object> claims = new HashMap<>();
+        ((Map<?, ?>) JsonTree.parse(json.replace('\'', '"')))
+                .forEach((name, value) -> claims.put((String) name, value));
+        return outcome(
+                issuer.sign(claims),
+                Stream.concat(
+                                Stream.of("oauth-issuer=" + issuer.url(), "oauth-audience=mlog"),
+                                Stream.of(settings))
+                        .toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    groups              | {'groups':['/sales/admins','/eng/admins','/eng/admins']} | User:ann [Group:/eng/admins, Group:/sales/admins]
+                    groups              | {'groups':'b, a,,Größe'}                   | User:ann [Group:Größe, Group:a, Group:b]
+                    groups              | {}                                         | User:ann []
+                    /realm_access/roles | {'realm_access':{'roles':['a']}}           | User:ann [Group:a]
+                    /realm_access/roles | {'groups':['a']}                           | User:ann []
+                    https://a.test/g    | {'https://a.test/g':['a']}                 | User:ann [Group:a]
+                    /a~1b/c.d           | {'a/b':{'c.d':['a']}}                      | User:ann [Group:a]
+                    groups              | {'groups':['Role:admins']}                 | User:ann [Group:Role:admins]
+                    /realm_access/roles | {'realm_access':['a']}                     | is not an object
+                    groups              | {'groups':7}                               | neither a list nor a text
+                    groups              | {'groups':['a',{'id':1}]}                  | group is malformed
+                    groups              | {'groups':['a\\nb']}                        | group is malformed
+                    groups              | {'_claim_names':{'groups':'src1'}}         | has left the groups out
+                    groups              | {'hasgroups':true}                         | has left the groups out
+                    groups              | {'sub':7}                                  | has the wrong type
+                    """)
+    void groupsComeFromTheClaimAndEveryDoubtRejectsTheToken(
+            String claim, String claims, String expected) {
+        assertThat(withClaims(claims, "oauth-groups-claim=" + claim)).contains(expected);
+    }
+
+    @Test
+    void withoutTheSettingATokenHasNoGroups() {
+        assertThat(withClaims("{'groups':['a']}")).isEqualTo("User:ann []");
+    }
+
+    @Test
+    void aTokenHasAtMost500GroupsAndNamesThatFitIntoAnAcl() {
+        String[] groups =
+                IntStream.range(0, 501).mapToObj(Integer::toString).toArray(String[]::new);
+
+        assertThat(outcome(issuer.token("ann", Arrays.copyOf(groups, 500)), issuer.settings()))
+                .contains("Group:499");
+        assertThat(outcome(issuer.token("ann", groups), issuer.settings()))
+                .contains("501 groups", "the limit is 500");
+        assertThat(outcome(issuer.token("ann", "g".repeat(441)), issuer.settings()))
+                .contains("1 to 440 characters");
+        assertThat(outcome(issuer.token("a".repeat(441)), issuer.settings()))
+                .contains("1 to 440 characters");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{'typ':'ID'}", "{'token_use':'id'}", "{'at_hash':'x'}", "{'nonce':'x'}"})
+    void anIdTokenIsNoAccessTokenUnlessASettingSaysSo(String claims) {
+        assertThat(withClaims(claims)).contains("is an ID token", "oauth-accept-id-tokens");
+        assertThat(withClaims(claims, "oauth-accept-id-tokens=true")).isEqualTo("User:ann []");
+    }
+
+    @Test
+    void anIdTokenWithoutMarksIsKnownByItsAudience() {
+        Map<String, Object> id = Map.of("aud", "mlog");
+
+        assertThat(new TokenClaims(id, "JWT").isIdToken(List.of("mlog"))).isTrue();
+        assertThat(new TokenClaims(id, "at+jwt").isIdToken(List.of("mlog"))).isFalse();
+        assertThat(new TokenClaims(id, "JWT").isIdToken(List.of("console"))).isFalse();
+        assertThat(withClaims("{'typ':'Bearer','nonce':'x'}"))
+                .as("older Keycloak")
+                .isEqualTo("User:ann []");
+    }
+
+    @Test
+    void theProvidersAdminIsNotTheSuperUser() {
+        String admin = "{'preferred_username':'admin'}";
+        String claim = "oauth-principal-claim=preferred_username";
+
+        assertThat(withClaims(admin, claim))
+                .contains("user with a password", "oauth-user-prefix", "oauth-shared-users");
+        assertThat(withClaims(admin, claim, "oauth-user-prefix=sso:"))
+                .isEqualTo("User:sso:admin []");
+        assertThat(withClaims(admin, claim, "oauth-shared-users=admin")).isEqualTo("User:admin []");
+    }
+
+    @Test
+    void anOrdinaryUserMayShareItsNameOnlyWithoutSingleSignOn() {
+        assertThat(withClaims("{'sub':'shop'}")).isEqualTo("User:shop []");
+        assertThat(withClaims("{'sub':'shop'}", "oauth-client-id=console"))
+                .contains("user with a password");
+    }
+
+    @Test
+    void oneIssuersTokenNeverYieldsTheUserOrGroupOfAnother() {
+        String[] both = issuer.settings("oauth-other-issuers=partner=" + partner.url());
+
+        assertThat(outcome(partner.token("ann", "eng"), both))
+                .isEqualTo("User:partner:ann [Group:partner:eng]");
+        assertThat(outcome(issuer.token("ann", "eng", "partner:eng"), both))
+                .isEqualTo("User:ann [Group:eng]");
+        assertThat(outcome(issuer.token("partner:ann"), both)).contains("the name is reserved");
+        assertThat(outcome(partner.sign(Map.of("iss", issuer.url())), both))
+                .contains("not signed by a key of its issuer");
+        assertThat(outcome(issuer.sign(Map.of("iss", partner.url())), both))
+                .contains("not signed by a key of its issuer");
+        assertThat(outcome(partner.token("ann"), issuer.settings()))
+                .contains("does not match oauth-issuer");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    oauth-other-issuers=a=https://a.invalid,a=https://b.invalid   | would share the names
+                    oauth-other-issuers=a=https://a.invalid oauth-user-prefix=a:x | would share the names
+                    kubernetes-audience=mlog oauth-user-prefix=system:            | would share the names
+                    oauth-other-issuers=a=http://a.invalid                        | must have an https URL
+                    oauth-client-secret=secret                                    | require oauth-client-id
+                    kerberos-keytab=file                                          | must be set together
+                    """)
+    void settingsThatCannotWorkAreRejected(String settings, String message) {
+        assertThatThrownBy(() -> trusting(PASSWORDS, issuer.settings(settings.split(" ", -1))))
+                .hasMessageContaining(message);
+    }
+}
