@@ -100,6 +100,11 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-scale</artifactId>
       <scope>test</scope>
     </dependency>

@@ -2,6 +2,7 @@ package io.mlog.cli;
 
 import io.mlog.cli.access.AclCommand;
 import io.mlog.cli.access.QuotaCommand;
+import io.mlog.cli.access.RoleCommand;
 import io.mlog.cli.access.UserCommand;
 import io.mlog.cli.apply.ApplyCommand;
 import io.mlog.cli.apply.ExportCommand;
@@ -15,6 +16,10 @@ import io.mlog.cli.files.DumpCommand;
 import io.mlog.cli.files.VerifyCommand;
 import io.mlog.cli.group.GroupCommand;
 import io.mlog.cli.link.LinkCommand;
+import io.mlog.cli.login.LoginCommand;
+import io.mlog.cli.login.LogoutCommand;
+import io.mlog.cli.login.TokenCommand;
+import io.mlog.cli.login.WhoAmICommand;
 import io.mlog.cli.queue.QueueCommand;
 import io.mlog.cli.records.ConsumeCommand;
 import io.mlog.cli.records.ConsumerCommand;
@@ -86,6 +91,10 @@ public final class Mlog {
                     TransactionCommand.tree(),
                     SchemaCommand.tree(),
                     ContextCommand.tree(),
+                    CommandTree.of(LoginCommand.class),
+                    CommandTree.of(LogoutCommand.class),
+                    CommandTree.of(TokenCommand.class),
+                    CommandTree.of(WhoAmICommand.class),
                     ClusterCommand.tree(),
                     CommandTree.of(ConfigCommand.class),
                     CommandTree.of(ApplyCommand.class),
@@ -94,6 +103,7 @@ public final class Mlog {
                     LinkCommand.tree(),
                     SecurityCommand.tree(),
                     UserCommand.tree(),
+                    RoleCommand.tree(),
                     AclCommand.tree(),
                     QuotaCommand.tree(),
                     CommandTree.of(WhyCommand.class),

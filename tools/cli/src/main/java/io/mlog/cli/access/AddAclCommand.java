@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "  mlog acl add --user shop --producer --topic orders",
             "  mlog acl add --user billing --consumer --topic orders --group billing",
-            "  mlog acl add --user alice --operation read,write --topic team-a. --prefix"
+            "  mlog acl add --user alice --operation read,write --topic team-a. --prefix",
+            "  mlog acl add --principal Group:/eng/billing --consumer --topic orders --group billing"
         })
 final class AddAclCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();

@@ -5,8 +5,9 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Operation;
+import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
-import io.mlog.protocol.CheckAccess;
+import io.mlog.protocol.ExplainAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +24,15 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Show whether a user may perform an operation, and which ACL decides it.",
+            "Without --user or --principal, it checks you, with the groups of your token.",
             "Name one resource. The exit code is 1 if the operation is denied."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  mlog acl check --user shop --operation write --topic orders"})
+        footer = {
+            "  mlog acl check --user shop --operation write --topic orders",
+            "  mlog acl check --user ann --member-of /eng/billing --operation read --topic orders"
+        })
 final class CheckAclCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
@@ -46,12 +51,14 @@ final class CheckAclCommand implements Callable<Integer> {
     @Option(names = "--cluster", description = "The cluster resource.")
     private boolean cluster;
 
+    @Mixin private PrincipalOptions principal = new PrincipalOptions();
+
     @Option(
-            names = "--user",
-            required = true,
-            paramLabel = "NAME",
-            description = "User name such as alice, or certificate subject such as CN=shop.")
-    private String user = "";
+            names = "--member-of",
+            paramLabel = "GROUP",
+            description =
+                    "A group in the user's token. Can be repeated. Brokers do not store these groups.")
+    private List<String> memberOf = new ArrayList<>();
 
     @Option(
             names = "--operation",
@@ -75,15 +82,26 @@ final class CheckAclCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "name exactly one resource: use --topic, --group, --transactional-id or --cluster");
         }
+        Optional<String> whose = principal.find(spec);
+        if (whose.isEmpty() && (!memberOf.isEmpty() || host.isPresent())) {
+            throw new ParameterException(
+                    spec.commandLine(), "--member-of and --host require --user or --principal");
+        }
         var request =
-                new CheckAccess.Request(
-                        RuleOptions.principal(user),
+                new ExplainAccess.Request(
+                        whose,
+                        memberOf.stream()
+                                .map(group ->
+                                        Principals.isGroup(group)
+                                                ? group
+                                                : Principals.ofGroup(group))
+                                .toList(),
                         host,
                         operation,
                         types.getFirst(),
                         resources.names(types.getFirst()).getFirst());
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            CheckAccess.Response decision = admin.checkAccess(request);
+            ExplainAccess.Response decision = admin.explainAccess(request);
             output.tell(
                     Printable.of(
                             decision.sentence()
@@ -95,7 +113,11 @@ final class CheckAclCommand implements Callable<Integer> {
                     "acl",
                     decision.acl(),
                     "trial",
-                    decision.trial());
+                    decision.trial(),
+                    "groups",
+                    decision.groups(),
+                    "roles",
+                    decision.roles());
             return decision.allowed() ? 0 : 1;
         }
     }

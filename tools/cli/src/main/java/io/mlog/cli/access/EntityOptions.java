@@ -43,7 +43,7 @@ final class EntityOptions {
         Optional<String> each = Optional.of(QuotaEntity.DEFAULT);
         try {
             return new QuotaEntity(
-                    defaultUser ? each : user.map(RuleOptions::principal).map(Principals::userOf),
+                    defaultUser ? each : user.map(PrincipalOptions::ofUser).map(Principals::userOf),
                     defaultClientId ? each : clientId);
         } catch (MlogException e) {
             throw new ParameterException(command.commandLine(), e.reason(), e);

@@ -3,22 +3,28 @@ package io.mlog.cli.access;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
+import io.mlog.core.access.AclRules;
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.Acl;
 import io.mlog.model.Principals;
 import io.mlog.protocol.ListAcls;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Lists ACLs. */
 @Command(
         name = "list",
-        description = "List all ACLs, or those that apply to a user or a resource.",
+        description = {
+            "List all ACLs, or those that apply to a principal or a resource.",
+            "The ACLs of a principal include those for its roles and for all users."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog acl list", "  mlog acl list --user alice --topic orders"})
@@ -28,19 +34,22 @@ final class ListAclsCommand implements Callable<Integer> {
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private ResourceOptions resources = new ResourceOptions();
 
-    @Option(
-            names = "--user",
-            paramLabel = "NAME",
-            description = "Show only ACLs that apply to this user, including those for all users.")
-    private Optional<String> user = Optional.empty();
+    @Mixin private PrincipalOptions principal = new PrincipalOptions();
 
     @Override
     public Integer call() {
+        Optional<String> whose = principal.find(spec).map(Principals::normalized);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            Optional<Set<String>> applying = whose.map(name -> withRoles(name, admin));
             ListAcls.Response all = admin.listAcls();
             AclForms.listing(
                             all.acls().stream()
-                                    .filter(this::isForUser)
+                                    .filter(acl ->
+                                            applying.map(names ->
+                                                            names.contains(
+                                                                    Principals.normalized(
+                                                                            acl.principal())))
+                                                    .orElse(true))
                                     .filter(resources::areUnder)
                                     .toList())
                     .print(spec, output, "no ACLs");
@@ -49,9 +58,9 @@ final class ListAclsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private boolean isForUser(Acl acl) {
-        return user.isEmpty()
-                || List.of(Acl.ANY_USER, Principals.normalized(RuleOptions.principal(user.get())))
-                        .contains(Principals.normalized(acl.principal()));
+    private static Set<String> withRoles(String principal, AdminClient admin) {
+        Set<String> all = new HashSet<>(List.of(principal, Acl.ANY_USER));
+        all.addAll(new AclRules(List.of(), admin.listRoles()).rolesOf(UserGroups.of(principal)));
+        return all;
     }
 }

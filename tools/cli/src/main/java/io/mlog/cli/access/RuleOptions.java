@@ -3,7 +3,6 @@ package io.mlog.cli.access;
 import io.mlog.model.Acl;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
-import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,14 +30,7 @@ final class RuleOptions {
 
     @Mixin private ResourceOptions resources = new ResourceOptions();
 
-    @Option(
-            names = "--user",
-            required = true,
-            paramLabel = "NAME",
-            description =
-                    "User name such as alice, certificate subject such as CN=shop, or '*' for"
-                            + " all users.")
-    private String user = "";
+    @Mixin private PrincipalOptions principal = new PrincipalOptions();
 
     @Option(
             names = "--operation",
@@ -69,24 +61,30 @@ final class RuleOptions {
             description = "Client IP address or range, such as 10.0.0.0/8 (default: any).")
     private String host = Acl.ANY;
 
-    static String principal(String user) {
-        return Principals.isWellFormed(user) ? user : Principals.ofUser(user);
-    }
-
     /** One rule at least. */
     List<Acl> acls(CommandSpec command) {
+        String whose =
+                principal
+                        .find(command)
+                        .orElseThrow(() ->
+                                new ParameterException(
+                                        command.commandLine(),
+                                        "no principal is specified: use --user or --principal"));
         try {
             if (resources.types().isEmpty()) {
                 throw new IllegalArgumentException(
                         "no resource is specified: use --topic, --group, --transactional-id or --cluster");
             }
-            return resources.types().stream().flatMap(this::rulesOn).distinct().toList();
+            return resources.types().stream()
+                    .flatMap(type -> rulesOn(type, whose))
+                    .distinct()
+                    .toList();
         } catch (IllegalArgumentException | MlogException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }
     }
 
-    private Stream<Acl> rulesOn(ResourceType type) {
+    private Stream<Acl> rulesOn(ResourceType type, String whose) {
         List<Operation> all = new ArrayList<>(operations);
         if (producer) {
             all.addAll(OF_PRODUCER.getOrDefault(type, List.of()));
@@ -104,12 +102,7 @@ final class RuleOptions {
                         all.stream()
                                 .map(operation ->
                                         new Acl(
-                                                type,
-                                                name,
-                                                prefixed,
-                                                principal(user),
-                                                host,
-                                                operation,
+                                                type, name, prefixed, whose, host, operation,
                                                 !deny)));
     }
 }

@@ -2,13 +2,18 @@ package io.mlog.cli.apply;
 
 import io.mlog.client.AdminClient;
 import io.mlog.core.access.AclRules;
+import io.mlog.core.access.UserGroups;
 import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.protocol.AlterResources.Change;
-import io.mlog.protocol.CheckAccess;
+import io.mlog.protocol.AlterRoles;
+import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.ListAcls;
 import io.mlog.protocol.ListResources;
 import io.mlog.services.AccessDecision;
@@ -22,7 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Plans quotas and ACLs. */
+/** Plans quotas, roles and ACLs. */
 record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
     void planQuotas() {
         Map<QuotaEntity, Map<String, String>> present = new TreeMap<>();
@@ -53,6 +58,9 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
         });
     }
 
+    /**
+     * Roles change in one step with the ACLs, because either can take permissions from the caller.
+     */
     void planAcls() {
         ListAcls.Response listed = admin.listAcls();
         Set<Acl> after = new TreeSet<>(listed.acls());
@@ -71,15 +79,34 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
                     }
                 });
         for (Acl acl : listed.acls()) {
-            if (!file.acls().containsKey(acl) && plan.removes(file.prefixes().cover(acl))) {
+            if (file.declares(Manifest.ACLS)
+                    && !file.acls().containsKey(acl)
+                    && plan.removes(file.prefixes().cover(acl))) {
                 remove.add(acl);
                 after.remove(acl);
             }
         }
+        List<RoleMember> members = admin.listRoles();
+        Set<RoleMember> membersAfter = new TreeSet<>(members);
+        List<RoleMember> joining =
+                file.members().keySet().stream()
+                        .filter(member -> !membersAfter.contains(member))
+                        .toList();
+        List<RoleMember> leaving =
+                members.stream()
+                        .filter(each ->
+                                file.declares(Manifest.ROLES) && !file.members().containsKey(each))
+                        .filter(each -> plan.removes(file.prefixes().cover(each.role())))
+                        .toList();
+        membersAfter.addAll(joining);
+        leaving.forEach(membersAfter::remove);
         List<String> details =
-                Stream.concat(
-                                add.stream().map(acl -> "+ " + acl),
-                                remove.stream().sorted().map(acl -> "- " + acl))
+                Stream.of(
+                                lines("+ ", joining),
+                                lines("- ", leaving),
+                                lines("+ ", add),
+                                lines("- ", remove.stream().sorted().toList()))
+                        .flatMap(List::stream)
                         .toList();
         if (details.isEmpty()) {
             return;
@@ -87,46 +114,79 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
         if (!listed.inUse()) {
             plan.note("the ACLs have no effect until the brokers run with acls=on");
         }
+        List<String> warnings = lockout(after, membersAfter);
+        if (joining.isEmpty() && leaving.isEmpty()) {
+            plan.add(
+                    Plan.Stage.ACLS,
+                    new Plan.Entry(file.lineOf(Manifest.ACLS), '~', "ACLs", details, warnings),
+                    Change.ofAcls(add, remove));
+            return;
+        }
+        int line = file.lineOf(Manifest.ROLES);
+        plan.problems()
+                .check(
+                        line,
+                        () ->
+                                admin.alterRoles(
+                                        new AlterRoles.Request(
+                                                joining, leaving, List.of(), List.of(), true)));
+        plan.check(file.lineOf(Manifest.ACLS), "ACLs", Change.ofAcls(add, remove));
         plan.add(
                 Plan.Stage.ACLS,
-                new Plan.Entry(file.lineOf(Manifest.ACLS), '~', "ACLs", details, lockout(after)),
-                Change.ofAcls(add, remove));
+                new Plan.Entry(line, '~', "roles and ACLs", details, warnings),
+                () ->
+                        admin.alterRoles(
+                                new AlterRoles.Request(joining, leaving, add, remove, false)));
+    }
+
+    private static List<String> lines(String sign, List<?> entries) {
+        return entries.stream().map(entry -> sign + entry).toList();
     }
 
     /** A warning if the caller could not change the ACLs again. */
-    private List<String> lockout(Set<Acl> after) {
+    private List<String> lockout(Set<Acl> after, Set<RoleMember> members) {
         ListResources.Response self =
                 admin.listResources(
                         new ListResources.Request(ListResources.Kind.CLUSTER, Optional.empty()));
         Optional<AddressRange> address = AddressRange.parse(self.host());
+        List<String> groups = ownGroups();
         String cause =
-                admin.checkAccess(
-                                new CheckAccess.Request(
-                                        self.principal(),
+                admin.explainAccess(
+                                new ExplainAccess.Request(
+                                        Optional.of(self.principal()),
+                                        groups,
                                         address.map(_ -> self.host()),
                                         Operation.ALTER,
                                         ResourceType.CLUSTER,
                                         ResourceType.CLUSTER_NAME))
                         .cause();
         List<Acl> ofCluster =
-                after.stream()
-                        .filter(acl -> acl.resourceType() == ResourceType.CLUSTER)
-                        .flatMap(acl -> Stream.of(acl, acl.normalized()))
-                        .toList();
+                after.stream().filter(acl -> acl.resourceType() == ResourceType.CLUSTER).toList();
         boolean dependsOnAcls =
                 cause.equals(AccessDecision.Cause.ACL.name())
                         || (cause.equals(AccessDecision.Cause.OPEN_RESOURCE.name())
                                 && !ofCluster.isEmpty());
+        AclRules rules = new AclRules(ofCluster, members);
         return dependsOnAcls
-                        && !new AclRules(ofCluster)
-                                .allow(
-                                        new AclRules.Asker(self.principal(), address),
-                                        Operation.ALTER,
-                                        ResourceType.CLUSTER,
-                                        ResourceType.CLUSTER_NAME)
+                        && !rules.allow(
+                                rules.asker(UserGroups.of(self.principal(), groups), address),
+                                Operation.ALTER,
+                                ResourceType.CLUSTER,
+                                ResourceType.CLUSTER_NAME)
                 ? List.of(
                         "you (%s) lose ALTER on the cluster, and cannot undo this change"
                                 .formatted(self.principal()))
                 : List.of();
+    }
+
+    private List<String> ownGroups() {
+        try {
+            return admin.describeCaller().groups();
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
+                throw e;
+            }
+            return List.of(); // The broker's release has no groups.
+        }
     }
 }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 /** Makes a cluster match a YAML file. */
 @Command(
         name = "apply",
-        description = "Make topics, configs, ACLs, quotas and schemas match a YAML file.",
+        description = "Make topics, configs, ACLs, roles, quotas and schemas match a YAML file.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -195,7 +195,9 @@ public final class ApplyCommand implements Callable<Integer> {
                         : Manifest.SCHEMA_COMPATIBILITY,
                 () -> new SchemaPlanner(manifest, plan, new Registry(admin.schemas())).plan());
         section.accept(Manifest.QUOTAS, access::planQuotas);
-        section.accept(Manifest.ACLS, access::planAcls);
+        section.accept(
+                manifest.declares(Manifest.ACLS) ? Manifest.ACLS : Manifest.ROLES,
+                access::planAcls);
         return plan;
     }
 

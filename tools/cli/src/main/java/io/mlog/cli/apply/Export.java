@@ -9,6 +9,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.protocol.AlterResources;
 import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.ListQuotas;
@@ -59,7 +60,12 @@ final class Export {
                         new SchemaExport(new Registry(admin.schemas()), prefixes)
                                 .addTo(document, warnings));
         ifAvailable(Manifest.QUOTAS, () -> document.put(Manifest.QUOTAS, quotas()));
-        ifAvailable(Manifest.ACLS, () -> document.put(Manifest.ACLS, acls()));
+        ifAvailable(
+                Manifest.ACLS,
+                () -> {
+                    roles();
+                    document.put(Manifest.ACLS, acls());
+                });
         if (topics.restricted() || groups.restricted() || seesOnlySomeSubjects(topics)) {
             // With such a file, an administrator would prune what the exporting user could not see.
             warnings.accept(
@@ -137,12 +143,31 @@ final class Export {
         return quotas;
     }
 
-    /** One entry for each user, resource and host. */
+    /** Omitted without roles, so that earlier releases can apply the file. */
+    private void roles() {
+        Map<String, Map<String, List<String>>> roles = new TreeMap<>();
+        for (RoleMember each : admin.listRoles()) {
+            if (prefixes.cover(each.role())) {
+                roles.computeIfAbsent(each.role(), _ -> new TreeMap<>())
+                        .computeIfAbsent("members", _ -> new ArrayList<>())
+                        .add(each.member());
+            }
+        }
+        if (!roles.isEmpty()) {
+            document.put(Manifest.ROLES, roles);
+        }
+    }
+
+    /** One entry for each principal, resource and host. */
     private List<Object> acls() {
         Map<Map<String, Object>, Map<String, List<Operation>>> operations = new LinkedHashMap<>();
         for (Acl acl : admin.listAcls().acls().stream().filter(prefixes::cover).sorted().toList()) {
             Map<String, Object> target = new LinkedHashMap<>();
-            target.put("user", unambiguous(Principals.userOf(acl.principal())));
+            if (Principals.isWellFormed(acl.principal())) {
+                target.put("user", unambiguous(Principals.userOf(acl.principal())));
+            } else {
+                target.put("principal", acl.principal());
+            }
             target.put(
                     Manifest.keyOf(acl.resourceType()),
                     acl.resourceType() == ResourceType.CLUSTER ? true : acl.name());

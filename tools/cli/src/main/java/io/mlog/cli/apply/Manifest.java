@@ -4,6 +4,7 @@ import io.mlog.console.registry.Schema;
 import io.mlog.model.Acl;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param sections the line of each top-level key; only these kinds can be pruned
  * @param cluster the ID or name of the only cluster that may apply the file
  * @param acls the line of each ACL
+ * @param members the line of each member of a role
  */
 record Manifest(
         Map<String, Integer> sections,
@@ -27,6 +29,7 @@ record Manifest(
         Map<String, Configured> groups,
         Map<QuotaEntity, Configured> quotas,
         Map<Acl, Integer> acls,
+        Map<RoleMember, Integer> members,
         Optional<String> schemaCompatibility,
         Map<String, Subject> subjects) {
     static final String CLUSTER = "cluster";
@@ -35,6 +38,7 @@ record Manifest(
     static final String TOPICS = "topics";
     static final String GROUPS = "groups";
     static final String QUOTAS = "quotas";
+    static final String ROLES = "roles";
     static final String ACLS = "acls";
     static final String SCHEMA_COMPATIBILITY = "schema-compatibility";
     static final String SCHEMAS = "schemas";

@@ -9,6 +9,7 @@ import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.model.TopicName;
 import io.mlog.services.text.Unit;
 import java.io.IOException;
@@ -51,6 +52,7 @@ final class ManifestReader {
     private final Map<String, Manifest.Configured> groups = new LinkedHashMap<>();
     private final Map<QuotaEntity, Manifest.Configured> quotas = new LinkedHashMap<>();
     private final Map<Acl, Integer> acls = new LinkedHashMap<>();
+    private final Map<RoleMember, Integer> members = new LinkedHashMap<>();
     private final Map<String, Manifest.Subject> subjects = new LinkedHashMap<>();
     private final Map<Path, String> schemaFiles = new HashMap<>();
     private Optional<String> cluster = Optional.empty();
@@ -76,6 +78,7 @@ final class ManifestReader {
                             Manifest.SCHEMA_COMPATIBILITY,
                             Manifest.SCHEMAS,
                             Manifest.QUOTAS,
+                            Manifest.ROLES,
                             Manifest.ACLS,
                             Manifest.PREFIXES);
                 });
@@ -88,6 +91,7 @@ final class ManifestReader {
                 groups,
                 quotas,
                 acls,
+                members,
                 schemaCompatibility,
                 subjects);
     }
@@ -102,6 +106,7 @@ final class ManifestReader {
             case Manifest.TOPICS -> each(section.entries().values(), this::topic);
             case Manifest.GROUPS -> each(section.entries().values(), this::group);
             case Manifest.QUOTAS -> each(section.items(), this::quota);
+            case Manifest.ROLES -> each(section.entries().values(), this::role);
             case Manifest.ACLS -> each(section.items(), this::acl);
             case Manifest.SCHEMA_COMPATIBILITY ->
                     schemaCompatibility = Optional.of(section.oneOf(LEVELS));
@@ -173,9 +178,19 @@ final class ManifestReader {
         }
     }
 
+    private void role(Yaml role) {
+        role.allowOnly("members");
+        each(
+                role.require("members").items(),
+                member ->
+                        members.putIfAbsent(
+                                new RoleMember(role.key(), member.text()), member.line()));
+    }
+
     private void acl(Yaml acl) {
         acl.allowOnly(
                 "user",
+                "principal",
                 "topic",
                 "group",
                 "transactional-id",
@@ -206,7 +221,13 @@ final class ManifestReader {
                 type == ResourceType.CLUSTER
                         ? ResourceType.CLUSTER_NAME
                         : acl.require(Manifest.keyOf(type)).text();
-        String principal = principal(acl.require("user"));
+        if (acl.find("user").isPresent() && acl.find("principal").isPresent()) {
+            throw acl.invalid("an ACL takes either 'user' or 'principal'");
+        }
+        String principal =
+                acl.find("principal")
+                        .map(Yaml::text)
+                        .orElseGet(() -> principal(acl.require("user")));
         String host = acl.find("host").map(Yaml::text).orElse(Acl.ANY);
         for (Yaml list : operations) {
             for (Yaml operation : list.oneOrMore()) {

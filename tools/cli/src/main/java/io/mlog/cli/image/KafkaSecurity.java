@@ -3,6 +3,7 @@ package io.mlog.cli.image;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.IdentitySettings;
 import io.mlog.config.JaasOptions;
 import io.mlog.config.ListenerProtocol;
 import io.mlog.config.Secret;
@@ -15,7 +16,10 @@ import io.mlog.protocol.text.Jaas;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +55,7 @@ final class KafkaSecurity {
             """
             (?x) SSL_(KEY|TRUST)STORE_TYPE | SSL_ENDPOINT_IDENTIFICATION_ALGORITHM | SSL_PROTOCOL
             | (CLIENT_)?SASL_MECHANISM(_.+_PROTOCOL)? | SECURITY_PROTOCOL
+            | SASL_KERBEROS_(KINIT_CMD|MIN_TIME_BEFORE_RELOGIN|TICKET_RENEW_.+)
             | (ZOOKEEPER|JMX|LOG4J|CONFLUENT_METRICS_REPORTER)_.+
             """;
 
@@ -59,13 +64,22 @@ final class KafkaSecurity {
 
     private static final Map<String, Setting<?>> SAME =
             Map.of(
-                    "CONNECTIONS_MAX_REAUTH_MS", SecuritySettings.LOGIN_LIFETIME_MS,
-                    "SASL_OAUTHBEARER_EXPECTED_AUDIENCE", SecuritySettings.OAUTH_AUDIENCE,
-                    "SASL_OAUTHBEARER_EXPECTED_ISSUER", SecuritySettings.OAUTH_ISSUER,
-                    "SASL_OAUTHBEARER_JWKS_ENDPOINT_URL", SecuritySettings.OAUTH_KEYS,
-                    "SASL_OAUTHBEARER_SUB_CLAIM_NAME", SecuritySettings.OAUTH_PRINCIPAL_CLAIM,
-                    "SSL_PRINCIPAL_MAPPING_RULES", SecuritySettings.PRINCIPAL_MAPPING_RULES,
-                    "SUPER_USERS", SecuritySettings.SUPER_USERS);
+                    "CONNECTIONS_MAX_REAUTH_MS",
+                    SecuritySettings.LOGIN_LIFETIME_MS,
+                    "SASL_OAUTHBEARER_EXPECTED_AUDIENCE",
+                    SecuritySettings.OAUTH_AUDIENCE,
+                    "SASL_OAUTHBEARER_EXPECTED_ISSUER",
+                    SecuritySettings.OAUTH_ISSUER,
+                    "SASL_OAUTHBEARER_JWKS_ENDPOINT_URL",
+                    SecuritySettings.OAUTH_KEYS,
+                    "SASL_OAUTHBEARER_SUB_CLAIM_NAME",
+                    SecuritySettings.OAUTH_PRINCIPAL_CLAIM,
+                    "SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES",
+                    IdentitySettings.KERBEROS_RULES,
+                    "SSL_PRINCIPAL_MAPPING_RULES",
+                    SecuritySettings.PRINCIPAL_MAPPING_RULES,
+                    "SUPER_USERS",
+                    SecuritySettings.SUPER_USERS);
 
     private final KafkaVariables kafka;
     private final TranslatedSettings settings;
@@ -224,6 +238,11 @@ final class KafkaSecurity {
             settings.put(SecuritySettings.PLAIN_WITHOUT_TLS, true);
         }
         Map<String, String> configurations = jaasConfigurations();
+        // GSSAPI is Kafka's default mechanism.
+        if (protocols.stream().anyMatch(ListenerProtocol::usesSasl)
+                && (mechanisms.isEmpty() || mechanisms.contains("GSSAPI"))) {
+            kerberos(configurations, !mechanisms.isEmpty());
+        }
         Map<String, Secret> users = new TreeMap<>();
         configurations.forEach((name, text) ->
                 JaasOptions.users(text)
@@ -246,12 +265,45 @@ final class KafkaSecurity {
                 .or(() -> brokerPassword);
     }
 
+    /** Takes the keytab and the principal from the options of Java's Krb5LoginModule. */
+    private void kerberos(Map<String, String> configurations, boolean required) {
+        Map<List<String>, String> found = new HashMap<>();
+        configurations.forEach((name, text) -> {
+            Map<String, String> options = Jaas.options(text);
+            if (options.containsKey("keyTab") && options.containsKey("principal")) {
+                found.put(List.of(options.get("keyTab"), options.get("principal")), name);
+            }
+        });
+        if (found.size() > 1) {
+            throw KafkaVariables.untranslatable(
+                    Collections.max(found.values()),
+                    "mlog has one keytab and one principal for all listeners. Put the keys of all host names into one keytab, and give every listener the same options");
+        }
+        if (found.isEmpty() && required && !settings.has(IdentitySettings.KERBEROS_KEYTAB)) {
+            throw KafkaVariables.untranslatable(
+                    "SASL_ENABLED_MECHANISMS",
+                    "GSSAPI needs a JAAS configuration with the options keyTab and principal");
+        }
+        found.forEach((options, name) -> {
+            settings.put(IdentitySettings.KERBEROS_KEYTAB, options.get(0), name);
+            settings.put(IdentitySettings.KERBEROS_PRINCIPAL, options.get(1), name);
+        });
+        if (settings.has(IdentitySettings.KERBEROS_KEYTAB)) {
+            // The principal has the service name.
+            kafka.matching("(LISTENER_NAME_.+_)?SASL_KERBEROS_SERVICE_NAME")
+                    .keySet()
+                    .forEach(kafka::find);
+        }
+    }
+
     private String checked(String variable, String mechanism) {
-        if (mechanism.equals("OAUTHBEARER") && !settings.has(SecuritySettings.OAUTH_KEYS)) {
+        if (mechanism.equals("OAUTHBEARER")
+                && !settings.has(SecuritySettings.OAUTH_KEYS)
+                && !settings.has(SecuritySettings.OAUTH_ISSUER)) {
             throw KafkaVariables.untranslatable(
                     variable, "OAUTHBEARER needs KAFKA_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL");
         }
-        if (!mechanism.matches("PLAIN|SCRAM-SHA-(256|512)|OAUTHBEARER")) {
+        if (!mechanism.matches("PLAIN|SCRAM-SHA-(256|512)|OAUTHBEARER|GSSAPI")) {
             throw KafkaVariables.untranslatable(variable, "mlog does not support " + mechanism);
         }
         return mechanism;

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * A user's named clusters, and which of them is selected. A context is a properties file with the
- * connection flags that it was added with, so it has the paths of secrets but no secret.
+ * connection flags that it was added with, so it has the paths of secrets but no secret. Its {@link
+ * SavedLogin} is another file.
  *
  * <p>A missing or invalid context causes an {@link IllegalArgumentException}. It never counts as no
  * context, because the command would then run against another cluster.
@@ -120,7 +121,22 @@ public final class Contexts {
 
     /** Applies the {@code MLOG_CLIENT_} variables too, unless they belong to another cluster. */
     ClientSettings readWithVariables(String name) {
-        return read(name).withVariables(addressVariable().isEmpty() ? environment : Map.of());
+        ClientSettings stored = read(name);
+        SavedLogin login = login(name);
+        ClientSettings settings =
+                login.exists()
+                        ? stored.withTokens(
+                                Optional.of(() -> login.token(stored.addresses().orElseThrow())))
+                        : stored;
+        return settings.withVariables(addressVariable().isEmpty() ? environment : Map.of());
+    }
+
+    /**
+     * The login of a context, which need not exist. It replaces the context's user, password or
+     * token.
+     */
+    public SavedLogin login(String name) {
+        return new SavedLogin(name, file(name).resolveSibling(name + ".login"));
     }
 
     /** The names, in alphabetical order. */
@@ -148,6 +164,7 @@ public final class Contexts {
         stored.putAll(flags);
         StringWriter text = new StringWriter();
         stored.store(text, "Written by mlog context add");
+        login(name).delete();
         write(file(name), text.toString());
     }
 
@@ -162,7 +179,7 @@ public final class Contexts {
         }
     }
 
-    /** Deletes a context, but not the files that it names. */
+    /** Deletes a context and its login, but not the files that it names. */
     public void delete(String name) throws IOException {
         rejectOtherSpelling(name);
         if (selected().equals(Optional.of(name))) {
@@ -170,6 +187,7 @@ public final class Contexts {
                     "context '%s' is selected: first run 'mlog context use' with another name, or with none"
                             .formatted(name));
         }
+        login(name).delete();
         Files.delete(existing(name));
     }
 
@@ -226,8 +244,10 @@ public final class Contexts {
         return Files.readString(file).replace("\uFEFF", "");
     }
 
-    private void write(Path file, String text) throws IOException {
-        Path next = Files.createTempFile(Files.createDirectories(directory), ".next", "");
+    /** Replaces a file atomically. As a temporary file, it has the mode 0600. */
+    static void write(Path file, String text) throws IOException {
+        Path next =
+                Files.createTempFile(Files.createDirectories(file.resolveSibling("")), ".next", "");
         try {
             Files.move(Files.writeString(next, text), file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

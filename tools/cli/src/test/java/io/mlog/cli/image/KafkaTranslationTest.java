@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,27 @@ final class KafkaTranslationTest {
 
         assertThat(read.config().topics().partitions()).isEqualTo(1);
         assertThat(read.directory()).isEmpty();
+    }
+
+    @Test
+    void kerberosTakesItsKeytabAndPrincipalFromTheJaasFile() throws IOException {
+        Container container = new Container(root);
+        container.write(
+                "jaas.conf",
+                """
+                KafkaServer {
+                  com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true
+                  keyTab="/etc/kafka/secrets/b.keytab" principal="kafka/b@EXAMPLE.COM";
+                };
+                """);
+        String variables =
+                "SASL KAFKA_SASL_ENABLED_MECHANISMS=GSSAPI KAFKA_SASL_KERBEROS_SERVICE_NAME=kafka KAFKA_OPTS=-Djava.security.auth.login.config=~/jaas.conf KAFKA_SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES=RULE:[1:$1]/L";
+
+        assertThat(
+                        Stream.of("keytab", "principal", "rules")
+                                .map(name -> container.setting(variables, "kerberos-" + name)))
+                .containsExactly(
+                        "/etc/kafka/secrets/b.keytab", "kafka/b@EXAMPLE.COM", "RULE:[1:$1]/L");
     }
 
     @Test
@@ -100,7 +122,8 @@ final class KafkaTranslationTest {
             delimiter = '|',
             textBlock =
                     """
-                    SASL KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,GSSAPI               | does not support GSSAPI
+                    SASL KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,GSSAPI               | options keyTab and principal
+                    SASL KAFKA_SASL_ENABLED_MECHANISMS=AWS_MSK_IAM                | does not support AWS_MSK_IAM
                     SASL KAFKA_SASL_ENABLED_MECHANISMS=OAUTHBEARER                | JWKS_ENDPOINT_URL
                     PLAIN KAFKA_SSL_CIPHER_SUITES=x                               | KAFKA_SSL_CIPHER_SUITES
                     PLAIN KAFKA_PRINCIPAL_BUILDER_CLASS=x                         | KAFKA_PRINCIPAL_BUILDER_CLASS

@@ -1,0 +1,52 @@
+package io.mlog.cli.access;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.client.AdminClient;
+import io.mlog.model.RoleMember;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Adds members to a role. */
+@Command(
+        name = "add",
+        description = {
+            "Add members to a role, which the first member creates.",
+            "ACLs name the role as Role:NAME."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog role add billing --member User:ann --member Group:/eng/billing"})
+final class AddRoleCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Parameters(paramLabel = "ROLE", description = "Name of the role.")
+    private String role = "";
+
+    @Option(
+            names = "--member",
+            required = true,
+            paramLabel = "TYPE:NAME",
+            description = "User:NAME, or Group:NAME for a group of a token. Can be repeated.")
+    private List<String> members = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        List<RoleMember> added = RoleCommand.members(spec, role, members);
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            boolean inUse = admin.alterRoles(added, List.of()).inUse();
+            RoleCommand.tell("added", added, spec, output);
+            AclForms.warnUnless(inUse, spec);
+        }
+        return 0;
+    }
+}
