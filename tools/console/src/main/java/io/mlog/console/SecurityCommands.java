@@ -5,13 +5,17 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.services.text.Unit;
 import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the dialogs about users, ACLs and quotas do. The brokers check values and permissions. */
+/**
+ * What the dialogs about users, roles, ACLs and quotas do. The brokers check values and
+ * permissions.
+ */
 final class SecurityCommands {
     private SecurityCommands() {}
 
@@ -26,6 +30,18 @@ final class SecurityCommands {
     static boolean deleteUser(Visit visit, Query query) {
         visit.admin().deleteUser(query.text("user"));
         return true;
+    }
+
+    static boolean addMember(Visit visit, Query query) {
+        return visit.admin().alterRoles(member(query), List.of()).inUse();
+    }
+
+    static boolean removeMember(Visit visit, Query query) {
+        return visit.admin().alterRoles(List.of(), member(query)).inUse();
+    }
+
+    private static List<RoleMember> member(Query query) {
+        return List.of(new RoleMember(query.text("role"), SecurityViews.principal(query)));
     }
 
     static boolean addAcls(Visit visit, Query query) {

@@ -8,9 +8,10 @@ import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
-import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.DescribeSecurity;
+import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.ListAcls;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListUsers;
@@ -23,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Users, ACLs and quotas, the brokers' decisions, and their certificates. */
+/** Users, roles, ACLs and quotas, the brokers' decisions, and their certificates. */
 final class SecurityViews {
     private static final int MAX_DENIALS = 100;
 
@@ -61,6 +62,16 @@ final class SecurityViews {
                                 user.mechanisms().stream().map(ScramMechanism::saslName).toList()));
     }
 
+    static Rows<RoleMember> roles(Visit visit, Query query) {
+        return Rows.of(
+                visit.admin().listRoles().stream()
+                        .filter(each -> query.likes(each.role()) || query.likes(each.member()))
+                        .toList(),
+                query,
+                Map.of("role", Comparator.naturalOrder(), "member", comparing(RoleMember::member)),
+                member -> member);
+    }
+
     static Acls acls(Visit visit, Query query) {
         ListAcls.Response all = visit.admin().listAcls();
         List<Acl> shown =
@@ -89,22 +100,31 @@ final class SecurityViews {
         return new Quota(quota.entity().user(), quota.entity().clientId(), limits);
     }
 
-    static CheckAccess.Response check(Visit visit, Query query) {
+    /** The parameter {@code groups} has a group in each line. */
+    static ExplainAccess.Response check(Visit visit, Query query) {
         ResourceType type = query.choice("resourceType", ResourceType.values());
+        List<String> groups =
+                query.optional("groups").stream()
+                        .flatMap(String::lines)
+                        .map(String::strip)
+                        .filter(group -> !group.isEmpty())
+                        .map(group -> Principals.isGroup(group) ? group : Principals.ofGroup(group))
+                        .toList();
         return visit.admin()
-                .checkAccess(
-                        new CheckAccess.Request(
-                                principal(query),
+                .explainAccess(
+                        new ExplainAccess.Request(
+                                Optional.of(principal(query)),
+                                groups,
                                 query.optional("host").map(String::strip),
                                 query.choice("operation", Operation.values()),
                                 type,
                                 resourceName(type, query)));
     }
 
-    /** The parameter {@code user}, with or without the prefix of a principal. */
+    /** The parameter {@code user}: a user's name, or the principal of a user, a group or a role. */
     static String principal(Query query) {
         String user = query.text("user");
-        return Principals.isWellFormed(user) ? user : Principals.ofUser(user);
+        return Principals.isPrincipal(user) ? user : Principals.ofUser(user);
     }
 
     static String resourceName(ResourceType type, Query query) {

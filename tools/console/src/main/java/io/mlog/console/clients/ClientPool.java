@@ -31,9 +31,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker clients that act for the senders of HTTP requests: an entry for each principal and, if
- * the brokers can use it, IP address. An entry is closed after a minute without use, or when its
- * place is needed. Guarded by its monitor.
+ * The broker clients that act for the senders of HTTP requests: an entry for each principal with
+ * its groups and, if the brokers can use it, IP address. An entry is closed after a minute without
+ * use, or when its place is needed. Guarded by its monitor.
  */
 public final class ClientPool implements AutoCloseable {
     private static final long CLIENT_BYTES = 12 << 10;
@@ -58,7 +58,7 @@ public final class ClientPool implements AutoCloseable {
         }
     }
 
-    private record Key(Lane lane, String principal, String host) {}
+    private record Key(Lane lane, String principal, List<String> groups, String host) {}
 
     private final Pages.Network network;
     private final BooleanSupplier mayHaveSchemas;
@@ -81,9 +81,9 @@ public final class ClientPool implements AutoCloseable {
         private int users;
         private long usedMs;
 
-        private Entry(Lane lane, String principal, String host) {
+        private Entry(Lane lane, String principal, List<String> groups, String host) {
             this.lane = lane;
-            this.identity = login -> login.onBehalfOf(principal, host);
+            this.identity = login -> login.onBehalfOf(principal, groups, host);
         }
 
         /** The client with this name, which is created on first use. */
@@ -177,10 +177,11 @@ public final class ClientPool implements AutoCloseable {
     private synchronized Entry take(Lane lane, HttpSender sender, List<Entry> evicted) {
         Key key =
                 network.clusterKeys().isEmpty()
-                        ? new Key(lane, "", "")
+                        ? new Key(lane, "", List.of(), "")
                         : new Key(
                                 lane,
                                 sender.principal(),
+                                sender.groups(),
                                 sender.isKnownByHost() ? sender.host() : "");
         long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
         while (!entries.containsKey(key) && entriesOf(lane).count() >= lane.maxEntries) {
@@ -195,7 +196,8 @@ public final class ClientPool implements AutoCloseable {
         checkOpen();
         Entry taken =
                 entries.computeIfAbsent(
-                        key, _ -> new Entry(lane, sender.principal(), sender.host()));
+                        key,
+                        _ -> new Entry(lane, sender.principal(), sender.groups(), sender.host()));
         taken.users++;
         scheduleSweep();
         return taken;

@@ -17,7 +17,10 @@ export const OPERATIONS = {
   CLUSTER: ['DESCRIBE', 'ALTER', 'CREATE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE', 'CLUSTER_ACTION'],
 };
 
-export const userOf = principal => principal.replace(/^User:(?!User:)/, '');
+export const userOf = principal => principal.replace(/^User:(?!(User|Group|Role):)/, '');
+
+/** The flag of a command that names a user, a group or a role. */
+export const principalFlag = user => (/^(Group|Role):/.test(user) ? { principal: user } : { user });
 
 export function resourceText({ resourceType, name, prefixed }) {
   const type = RESOURCE_TYPES[resourceType].replace(/^./, letter => letter.toLowerCase());
@@ -35,7 +38,7 @@ export const resourceFlag = ({ resourceType, name }) =>
 
 function aclCommand(verb, rule) {
   const { user, operation, prefixed, deny, host } = rule;
-  return mlog(`acl ${verb}`, { user, operation, ...resourceFlag(rule), prefix: Boolean(prefixed), deny: Boolean(deny), host });
+  return mlog(`acl ${verb}`, { ...principalFlag(user), operation, ...resourceFlag(rule), prefix: Boolean(prefixed), deny: Boolean(deny), host });
 }
 
 /** `initial` has the user, resource and operation with which the dialog opens. */
@@ -52,7 +55,7 @@ export function AddAcl({ initial = {}, onClose }) {
       run=${() => command('add-acls', rule)} shell=${aclCommand('add', rule)}>
       <div class="fields">
         <${Choice} label="Permission" options=${{ '': 'Allow', 1: 'Deny' }} ...${field('deny')} />
-        <${Field} label="User" required placeholder="* for all users" ...${field('user')} />
+        <${Field} label="Principal" required placeholder="user, *, Group:… or Role:…" ...${field('user')} />
         <${Field} label="Client address" placeholder="any" ...${field('host')} />
       </div>
       <div class="fields">
@@ -82,7 +85,7 @@ export function RemoveAcl({ acl, onClose }) {
 }
 
 const COLUMNS = [
-  ['User', acl => userOf(acl.principal), 'user', 'principal'],
+  ['Principal', acl => userOf(acl.principal), 'user', 'principal'],
   ['Permission', acl => html`<span class=${acl.allow ? '' : 'late'}>${acl.allow ? 'allow' : 'deny'}</span>`, 'wide whole', 'allow'],
   ['Operation', acl => html`${!acl.allow && html`<span class="late narrow">deny </span>`}${acl.operation.split(/(?<=_)/).map(part => html`${part}<wbr />`)}`, 'word', 'operation'],
   ['Resource', resourceText, 'name', 'resource'],
@@ -93,7 +96,7 @@ const COLUMNS = [
 export const Acls = () => html`
   <${Answered} answer=${useAnswer('acls', parameters())}>${({ acls, inUse }) => html`
     ${!inUse && html`<p class="finding warning">This broker does not enforce ACLs. Restart the brokers with acls=on to enforce them.</p>`}
-    <div class="tools"><${NameFilter} label="Filter by user or resource" /><${Action} label="Add ACL…" dialog=${AddAcl} /></div>
+    <div class="tools"><${NameFilter} label="Filter by principal or resource" /><${Action} label="Add ACL…" dialog=${AddAcl} /></div>
     <${PagedTable} label="ACLs" of=${acls} columns=${COLUMNS} id=${aclText}
       empty=${html`<p>${parameters().like ? 'No ACL matches this filter.' : 'No ACLs yet.'}</p>`} />`}
   <//>`;

@@ -2,7 +2,7 @@
 import { html } from './ui.js';
 import { go, here, parameters, securityUrl } from './address.js';
 import { useAnswer } from './api.js';
-import { aclText, AddAcl, OPERATIONS, RemoveAcl, RESOURCE_TYPES, resourceFlag, resourceText, userOf } from './acls.js';
+import { aclText, AddAcl, OPERATIONS, RemoveAcl, RESOURCE_TYPES, principalFlag, resourceFlag, resourceText, userOf } from './acls.js';
 import { Action, useForm } from './dialog.js';
 import { number, second } from './format.js';
 import { Answered, Choice, Field, Shell } from './parts.js';
@@ -10,7 +10,7 @@ import { mlog } from './shell.js';
 import { Table } from './table.js';
 
 function Decision({ question }) {
-  const { user, operation, resourceType, name, host } = question;
+  const { user, groups, operation, resourceType, name, host } = question;
   const needed = { allow: true, principal: user, operation, resourceType, name, host: '*' };
   return html`
     <${Answered} answer=${useAnswer('check-access', question)}>${({ allowed, cause, acl, sentence }) => html`
@@ -23,7 +23,7 @@ function Decision({ question }) {
           <${Action} label="Add this ACL…" dialog=${AddAcl} initial=${{ user, operation, resourceType, name }} />
         </div>`}
       ${!host && ['ACL', 'NO_ACL', 'OTHER_ACLS'].includes(cause) && html`<p class="quiet">Without a client address, ACLs for specific addresses are ignored.</p>`}
-      <${Shell}>${mlog('acl check', { user, operation, ...resourceFlag(question), host })}<//>`}
+      <${Shell}>${mlog('acl check', { ...principalFlag(user), 'member-of': groups.split('\n').map(group => group.trim()), operation, ...resourceFlag(question), host })}<//>`}
     <//>`;
 }
 
@@ -39,7 +39,8 @@ function Question({ asked }) {
 
   return html`
     <form class="fields" onSubmit=${submit}>
-      <${Field} label="User" required ...${field('user')} />
+      <${Field} label="Principal" required placeholder="user, Group:… or Role:…" ...${field('user')} />
+      <label><span>Groups of the token</span><textarea rows="1" placeholder="optional, one per line" ...${field('groups')} /></label>
       <${Choice} label="Operation" options=${Object.fromEntries(operations.map(each => [each, each]))} ...${field('operation')} value=${operation} />
       <${Choice} label="Resource" options=${RESOURCE_TYPES} ...${field('resourceType')} />
       ${form.resourceType !== 'CLUSTER' && html`<${Field} label="Name" required ...${field('name')} />`}
@@ -49,8 +50,8 @@ function Question({ asked }) {
 }
 
 export function CheckAccess() {
-  const { user = '', operation = 'READ', resourceType, name = '', host = '' } = parameters();
-  const asked = { user, operation, resourceType: Object.hasOwn(RESOURCE_TYPES, resourceType) ? resourceType : 'TOPIC', name, host };
+  const { user = '', groups = '', operation = 'READ', resourceType, name = '', host = '' } = parameters();
+  const asked = { user, groups, operation, resourceType: Object.hasOwn(RESOURCE_TYPES, resourceType) ? resourceType : 'TOPIC', name, host };
   return html`
     <h2>Can this user do this?</h2>
     <${Question} key="form ${location.search}" asked=${asked} />

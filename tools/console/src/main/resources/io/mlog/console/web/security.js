@@ -8,6 +8,7 @@ import { Action, Dialog, useForm } from './dialog.js';
 import { plural, second } from './format.js';
 import { Answered, Field, NameFilter, Tabs, Title } from './parts.js';
 import { Quotas } from './quotas.js';
+import { Roles } from './roles.js';
 import { mlog } from './shell.js';
 import { PagedTable, Table } from './table.js';
 
@@ -74,8 +75,8 @@ const Certificates = () => html`
     <p class="quiet">To renew a certificate, replace its file. The broker loads it without a restart.</p>` : html`<p>The brokers do not use TLS.</p>`)}
   <//>`;
 
-const TABS = { '': 'Users', acls: 'ACLs', quotas: 'Quotas', check: 'Check access', denials: 'Denials', certificates: 'Certificates' };
-const VIEWS = new Map([['acls', Acls], ['quotas', Quotas], ['check', CheckAccess], ['denials', Denials], ['certificates', Certificates]]);
+const TABS = { '': 'Users', roles: 'Roles', acls: 'ACLs', quotas: 'Quotas', check: 'Check access', denials: 'Denials', certificates: 'Certificates' };
+const VIEWS = new Map([['roles', Roles], ['acls', Acls], ['quotas', Quotas], ['check', CheckAccess], ['denials', Denials], ['certificates', Certificates]]);
 
 export const Security = ({ tab = '' }) => html`
   <${Title} text="Security" />
