@@ -23,6 +23,8 @@ security:
   existingTlsSecret: ""
   # The validity of a generated certificate.
   certificateDays: 730
+  # Pods can authenticate with a service account token that has this audience, such as mlog. If empty, they cannot.
+  serviceAccountAudience: ""
 
 storage:
   size: 20Gi

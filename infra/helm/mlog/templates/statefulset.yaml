@@ -19,6 +19,13 @@
 {{- else -}}
   {{- $_ = set $settings "insecure" true -}}
 {{- end -}}
+{{- $audience := .Values.security.serviceAccountAudience -}}
+{{- if $audience -}}
+  {{- if not .Values.security.enabled -}}
+    {{- fail "security.serviceAccountAudience requires security.enabled=true" -}}
+  {{- end -}}
+  {{- $_ = merge $settings (dict "kubernetes-audience" $audience "kubernetes-credentials" "/etc/mlog/kubernetes") -}}
+{{- end -}}
 {{- if .Values.external.enabled -}}
   {{- $port := int .Values.external.port -}}
   {{- $_ = set $settings "listeners" (printf "EXTERNAL://:%d" $port) -}}
@@ -183,6 +190,9 @@ spec:
             - {name: tls, mountPath: /etc/mlog/tls, readOnly: true}
             - {name: admin, mountPath: /etc/mlog/admin, readOnly: true}
             {{- end }}
+            {{- if $audience }}
+            - {name: kubernetes, mountPath: /etc/mlog/kubernetes, readOnly: true}
+            {{- end }}
             {{- if $hasCa }}
             - {name: remote-ca, mountPath: /etc/mlog/remote, readOnly: true}
             {{- end }}
@@ -199,6 +209,16 @@ spec:
           secret:
             secretName: {{ include "mlog.secret" . }}
             items: [{key: admin-password, path: password}]
+        {{- end }}
+        {{- if $audience }}
+        # Kubernetes lets every service account read the keys that sign its tokens.
+        - name: kubernetes
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap:
+                  name: kube-root-ca.crt
+                  items: [{key: ca.crt, path: ca.crt}]
         {{- end }}
         {{- if $hasCa }}
         - name: remote-ca
