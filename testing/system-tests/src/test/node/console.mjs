@@ -27,6 +27,9 @@ export async function fill(page, label, text) {
   await (await top(page)).getByLabel(label, { exact: true }).fill(text);
 }
 
+/** For a provider's form, whose fields may have no labels. */
+export const fillNamed = (page, name, text) => page.locator(`input[name="${name}"]`).fill(text);
+
 /** Focuses a text field and puts the caret before the character with this index. */
 export async function caret(page, label, index) {
   await (await top(page)).getByLabel(label, { exact: true }).evaluate((field, at) => {

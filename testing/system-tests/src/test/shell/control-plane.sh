@@ -20,7 +20,7 @@ etcd --data-dir etcd --listen-client-urls http://127.0.0.1:2379 --advertise-clie
 kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certificates --bind-address 127.0.0.1 \
   --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/24 \
   --token-auth-file tokens.csv --service-account-issuer https://127.0.0.1:6443 --service-account-key-file accounts.key \
-  --service-account-signing-key-file accounts.key \
+  --service-account-signing-key-file accounts.key --authorization-mode RBAC \
   --disable-admission-plugins TaintNodesByCondition >api.log 2>&1 &
 api=$!
 until kubectl get --raw /readyz >/dev/null 2>&1; do
@@ -28,7 +28,8 @@ until kubectl get --raw /readyz >/dev/null 2>&1; do
   sleep 1
 done
 kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 \
-  --controllers statefulset,disruption,serviceaccount,persistentvolume-binder,pvc-protection --kube-api-qps 200 >controllers.log 2>&1 &
+  --controllers statefulset,disruption,serviceaccount,persistentvolume-binder,pvc-protection,root-ca-cert-publisher \
+  --root-ca-file certificates/apiserver.crt --kube-api-qps 200 >controllers.log 2>&1 &
 kube-scheduler --kubeconfig kubeconfig --leader-elect=false --secure-port 0 >scheduler.log 2>&1 &
 
 # Without the Prometheus Operator's schema, the API server accepts any fields in a ServiceMonitor.

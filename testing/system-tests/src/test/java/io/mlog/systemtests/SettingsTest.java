@@ -17,6 +17,7 @@ import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -139,6 +140,7 @@ class SettingsTest {
         expected.put("tls-key-password", "(secret)");
         expected.put("tls-ca-password", "(secret)");
         expected.put("jaas-users", "(secret)");
+        expected.replace("oauth-client-secret", "(secret)");
         expected.put("remote-access-key", "(secret)");
         expected.replace("remote-secret-key", "(secret)");
         expected.put("listeners", given.get("listeners") + ",PLAINTEXT://" + broker.address());
@@ -271,7 +273,7 @@ class SettingsTest {
         given.put(
                 "oauth-keys",
                 Files.writeString(folder.resolve("keys.json"), "{\"keys\":[]}").toString());
-        given.put("oauth-issuer", "issuer");
+        given.put("oauth-issuer", "https://127.0.0.1:1");
         given.put("oauth-audience", "mlog");
         given.put("acls", "trial");
         given.put("allow-everyone-if-no-acl-found", "true");
@@ -291,6 +293,40 @@ class SettingsTest {
         given.put("jaas-users", "user_cem=secret");
         given.put("oauth-ca", secure.ca().toString());
         given.put("oauth-principal-claim", "client_id");
+        given.put("oauth-groups-claim", "/realm_access/roles");
+        given.put("oauth-user-prefix", "sso:");
+        given.put("oauth-shared-users", "ann");
+        given.put("oauth-accept-id-tokens", "true");
+        given.put("oauth-other-issuers", "partner=https://127.0.0.1:1/partner");
+        given.put("oauth-client-id", "console");
+        given.put("oauth-client-secret", "of-the-console");
+        given.put("oauth-cli-client-id", "commands");
+        given.put("oauth-scopes", "offline_access");
+        given.put("kubernetes-audience", "mlog");
+        given.put("kubernetes-api", "https://127.0.0.1:1");
+        Files.copy(secure.ca(), folder.resolve("ca.crt"));
+        Files.writeString(folder.resolve("token"), "a-token");
+        given.put("kubernetes-credentials", folder.toString());
+        // One AES key of zeros for k/h@R.
+        byte[] keytab =
+                HexFormat.of()
+                        .parseHex(
+                                "0502"
+                                        + "00000028"
+                                        + "0002"
+                                        + "000152"
+                                        + "00016b"
+                                        + "000168"
+                                        + "00000001"
+                                        + "00000000"
+                                        + "01"
+                                        + "0011"
+                                        + "0010"
+                                        + "00".repeat(16));
+        given.put("kerberos-keytab", Files.write(folder.resolve("keytab"), keytab).toString());
+        given.put("kerberos-principal", "k/h@R");
+        given.put("kerberos-rules", "RULE:[1:$1]/L");
+        given.put("link-token-endpoints", "https://127.0.0.1:1/token");
         given.put("http-api", "read");
         given.put("http-origins", "https://app.example");
         given.put("http-urls", "https://ops.example/mlog");

@@ -69,7 +69,7 @@ class SupportBundleTest {
             mlog(broker, "quota", "set", "--client-id", KEY, "--producer-byte-rate", "1000").ok();
 
             for (String planted :
-                    List.of(KEY, "PLANTEDtypo", "cannot load oauth-keys", "PLANTEDrecord")) {
+                    List.of(KEY, "PLANTEDtypo", "cannot load the keys", "PLANTEDrecord")) {
                 Await.eventually(
                         () -> planted + " in " + broker.process().output(),
                         () -> broker.process().output().contains(planted));

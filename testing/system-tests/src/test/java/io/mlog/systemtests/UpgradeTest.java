@@ -98,7 +98,7 @@ class UpgradeTest {
     }
 
     @Test
-    void deletionsAreFinalUntilTheUpgradeFromVersion11IsFinishedAndARollbackWorks()
+    void undeletionAndRolesWaitUntilTheUpgradeFromVersion11IsFinishedAndARollbackWorks()
             throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             startRelease(cluster, "709ade3c", false);
@@ -110,6 +110,12 @@ class UpgradeTest {
                 assertThat(run(cluster, "topic", "delete", "lost", "--yes").ok().err())
                         .contains("metadata version");
                 assertThat(run(cluster, "topic", "undelete", "lost").exit()).isNotZero();
+                String[] role = {"role", "add", "billing", "--member", "User:ann"};
+                String[] groupAcl = {
+                    "acl", "add", "--principal", "Group:eng", "--producer", "--topic", "a"
+                };
+                assertThat(List.of(run(cluster, role).err(), run(cluster, groupAcl).err()))
+                        .allMatch(error -> error.contains("needs metadata version 12"));
 
                 BrokerProcess third = cluster.node(3);
                 assertThat(third.stop()).isZero();
@@ -123,6 +129,8 @@ class UpgradeTest {
 
                 run(cluster, "topic", "delete", "by-kafka", "--yes").ok();
                 run(cluster, "topic", "undelete", "by-kafka").ok();
+                run(cluster, role).ok();
+                run(cluster, groupAcl).ok();
 
                 kafka.checkAgainst(KafkaClients.readAll(cluster.addresses(), "by-kafka"));
             }

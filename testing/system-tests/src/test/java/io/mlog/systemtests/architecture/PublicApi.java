@@ -50,6 +50,7 @@ final class PublicApi {
                     """
                     io\\.mlog\\.(client\\.(Replay|TopicRates)
                     | model\\.(InternalTopic|ReplayGroups)
+                    | protocol\\.(oauth\\..*|ForwardGroups|ForwardSchemaChange)
                     | protocol\\.(text\\..*|JsonErrors|JsonTree|RecordField)
                     | protocol\\.(AcceptCorruption|DescribeClock|ReadReplica)
                     | protocol\\.(ChangeKeptFiles|ReadKeptFiles|SurveyKeptFiles)
@@ -63,7 +64,8 @@ final class PublicApi {
             Pattern.compile(
                     """
                     \\.(AdminClient:.*\\sconnect\\(.*IntConsumer
-                    | ClientSettings:.*\\sofLinkProperties\\(
+                    | ClientSettings:.*\\s(ofLinkProperties|withTokens)\\(
+                    | Login:.*\\sonBehalfOf\\(.*List
                     | Finding:.*\\swithPartitions\\(
                     | InternalTopics:.*\\sstoresClusterState\\(
                     | LagEstimate:.*\\smostSuspiciousFirst\\(

@@ -118,7 +118,7 @@ final class SecurityPagesTest {
         Browser browser =
                 console.asAdministrator("/console/security/acls")
                         .press("Add ACL…")
-                        .fill("User", user)
+                        .fill("Principal", user)
                         .fill("Name", "team.*")
                         .press("Add")
                         .see("invalid wildcard");
@@ -130,14 +130,14 @@ final class SecurityPagesTest {
                 .see("topics starting with team.");
         browser.press("Add ACL…")
                 .play("choose", "Permission", "1")
-                .fill("User", "*")
+                .fill("Principal", "*")
                 .fill("Name", "team.secret")
                 .fill("Client address", "10.0.0.0/8");
         console.runShownCommand().ok();
         browser.press("Close").see("10.0.0.0/8").play("noMarkupRan").accessible();
 
         browser.follow("Check access")
-                .fill("User", user)
+                .fill("Principal", user)
                 .fill("Name", "team.secret")
                 .play("choose", "Operation", "DESCRIBE")
                 .press("Check")
@@ -149,10 +149,44 @@ final class SecurityPagesTest {
                 .see("Denied: an ACL denies it")
                 .see("deny * READ on topic team.secret from 10.0.0.0/8");
         browser.press("Remove this ACL…").press("Remove").see("Allowed");
-        browser.fill("User", SecureFiles.ADMIN)
+        browser.fill("Principal", SecureFiles.ADMIN)
                 .play("choose", "Resource", "CLUSTER")
                 .press("Check")
                 .see("super user");
+    }
+
+    @Test
+    void aRoleGivesItsMembersItsAclsUntilTheyAreRemoved() throws Exception {
+        String group = "/eng/<b>x</b>'s";
+        console.admin.createTopic("wiki");
+        Browser browser =
+                console.asAdministrator("/console/security/roles")
+                        .see("No roles yet")
+                        .press("Add member…")
+                        .fill("Role", "staff")
+                        .fill("Name", SecureConsole.READER)
+                        .accessible()
+                        .press("Add")
+                        .play("closed")
+                        .press("Add another member to staff, besides User:alice")
+                        .play("choose", "Kind of member", "Group:")
+                        .fill("Name", group);
+        console.runShownCommand().ok();
+        browser.press("Close").see("Group:" + group).play("noMarkupRan").accessible();
+        browser.open("/console/security/acls")
+                .press("Add ACL…")
+                .fill("Principal", "Role:staff")
+                .fill("Name", "wiki")
+                .press("Add")
+                .play("closed");
+        console.asReader("/topics").see("wiki");
+
+        console.asAdministrator("/console/security/roles")
+                .press("Remove User:alice from staff")
+                .press("Remove")
+                .play("closed")
+                .miss("User:alice");
+        console.asReader("/topics").see("news").miss("wiki");
     }
 
     @Test

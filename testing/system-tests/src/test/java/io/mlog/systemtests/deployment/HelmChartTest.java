@@ -52,6 +52,7 @@ final class HelmChartTest {
 
     private Path folder;
     private Hosts hosts;
+    private Hosts.Host control;
     private ControlPlane kubernetes;
 
     @BeforeAll
@@ -59,7 +60,8 @@ final class HelmChartTest {
         Tools.requireOrSkip("kcat");
         folder = temporary;
         hosts = new Hosts(folder);
-        kubernetes = new ControlPlane(hosts.add(), folder.resolve("control"));
+        control = hosts.add();
+        kubernetes = new ControlPlane(control, folder.resolve("control"));
     }
 
     @AfterAll
@@ -229,6 +231,53 @@ final class HelmChartTest {
         pods.forEach(Pod::kill);
     }
 
+    /** The broker runs beside the API server, which listens only on loopback. */
+    @Test
+    void aPodAuthenticatesWithItsServiceAccountTokenForTheBrokersAudience() throws Exception {
+        install(
+                "tokens",
+                "--set replicas=1,security.serviceAccountAudience=mlog,settings.kubernetes-api=https://127.0.0.1:6443",
+                1);
+        Pod pod = new Pod("tokens", 0, control);
+        startAll(List.of(pod), 80);
+        kubernetes.shell("kubectl create serviceaccount shop");
+        Launch mlog = Hosts.image(pod.variables);
+        control.run(
+                        mlog.with(
+                                "acl",
+                                "add",
+                                "--principal",
+                                "Group:system:serviceaccounts:tokens",
+                                "--operation",
+                                "create",
+                                "--topic",
+                                "orders",
+                                "--node-config",
+                                "/dev/null"))
+                .ok();
+        Path token = folder.resolve("token");
+        String[] asShop = {
+            "-b",
+            "mlog.tokens.svc:9092",
+            "--tls-ca",
+            pod.root + "/etc/mlog/tls/ca.crt",
+            "--token-file",
+            token.toString()
+        };
+
+        kubernetes.shell("kubectl create token shop --audience mlog >'%s'".formatted(token));
+        assertThat(control.run(Hosts.image(Map.of()).with("whoami").with(asShop)).ok().out())
+                .contains(
+                        "User:system:serviceaccount:tokens:shop",
+                        "Group:system:serviceaccounts:tokens");
+        control.run(Hosts.image(Map.of()).with("topic", "create", "orders").with(asShop)).ok();
+
+        kubernetes.shell("kubectl create token shop >'%s'".formatted(token));
+        assertThat(control.run(Hosts.image(Map.of()).with("whoami").with(asShop)).err())
+                .contains("audience");
+        pod.kill();
+    }
+
     @Test
     void aSingleBrokerWithoutSecurityServes() throws Exception {
         install("single", "--set replicas=1,security.enabled=false", 1);
@@ -354,11 +403,15 @@ final class HelmChartTest {
         private Optional<Child> broker = Optional.empty();
 
         Pod(String namespace, int number) throws Exception {
+            this(namespace, number, hosts.add());
+        }
+
+        Pod(String namespace, int number, Hosts.Host host) throws Exception {
             this.namespace = namespace;
             this.number = number;
             name = "mlog-" + number;
             root = folder.resolve(namespace).resolve(name);
-            host = hosts.add();
+            this.host = host;
             variables =
                     Hosts.variables(
                             kubernetes.shell(

@@ -32,6 +32,7 @@ record InProcessCommand(List<String> words) {
                     "config",
                     "security",
                     "user",
+                    "role",
                     "acl",
                     "quota",
                     "link",

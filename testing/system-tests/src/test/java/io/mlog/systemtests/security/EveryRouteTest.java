@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.console.Console;
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.TestIssuer;
 import io.mlog.model.Acl;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
@@ -54,11 +55,18 @@ final class EveryRouteTest {
     private static final String PASSWORD = "the password of alice";
     private static final String SCHEMA = "{\"schema\":\"\\\"long\\\"\"}";
     private static final String CONSOLE_QUERY =
-            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages&change=deletion";
+            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages&change=deletion&role=staff";
 
     /** These need no authentication. */
     private static final Set<String> PUBLIC =
-            Set.of("GET /health", "GET /ready", "GET /caught-up", "GET /login", "POST /logout");
+            Set.of(
+                    "GET /health",
+                    "GET /ready",
+                    "GET /caught-up",
+                    "GET /login",
+                    "GET /login/start",
+                    "GET /login/callback",
+                    "POST /logout");
 
     /** These need no ACL, and omit what the user may not see. */
     private static final Set<String> FILTERED =
@@ -94,6 +102,7 @@ final class EveryRouteTest {
     private static SecureFiles files;
     private static HttpClient http;
     private static String guid;
+    private static TestIssuer issuer;
 
     record Route(String method, String template) {
         String uri() {
@@ -103,7 +112,10 @@ final class EveryRouteTest {
                             .replace("guids/*", "guids/" + guid)
                             .replaceAll("(ids|versions)/\\*", "$1/1")
                             .replace("*", "salaries-value")
-                    + (template.startsWith("/api/") ? CONSOLE_QUERY : "");
+                    + (template.startsWith("/api/")
+                            ? CONSOLE_QUERY.replace(
+                                    "=bob", template.endsWith("-member") ? "=User:bob" : "=bob")
+                            : "");
         }
 
         String body() {
@@ -163,7 +175,8 @@ final class EveryRouteTest {
                         .inSmallContainer()
                         .environment("MLOG_HEAP", "112m");
         files = SecureFiles.secure(folder.resolve("security"), broker);
-        broker.start();
+        issuer = new TestIssuer();
+        broker.start(issuer.flags("oauth-client-id=" + TestIssuer.CLIENT_ID));
         http = HttpClient.newBuilder().sslContext(files.trust()).build();
         Map<String, Object> settings = files.kafka(SecureFiles.ADMIN);
         settings.putAll(
@@ -186,6 +199,29 @@ final class EveryRouteTest {
                                     .body(),
                             "guid");
             admin.setUser("alice", PASSWORD);
+            for (ResourceType type :
+                    List.of(ResourceType.CLUSTER, ResourceType.TOPIC, ResourceType.GROUP)) {
+                String name = type == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : Acl.ANY;
+                admin.alterAcls(
+                        List.of(
+                                new Acl(
+                                        type,
+                                        name,
+                                        false,
+                                        "User:carl",
+                                        Acl.ANY,
+                                        Operation.ALL,
+                                        true),
+                                new Acl(
+                                        type,
+                                        name,
+                                        false,
+                                        "Group:contractors",
+                                        Acl.ANY,
+                                        Operation.ALL,
+                                        false)),
+                        List.of());
+            }
             admin.alterAcls(
                     List.of(
                             new Acl(
@@ -202,7 +238,8 @@ final class EveryRouteTest {
 
     @AfterAll
     static void stop() {
-        try (BrokerProcess _ = broker) {
+        try (BrokerProcess _ = broker;
+                TestIssuer _ = issuer) {
             http.shutdownNow();
         }
     }
@@ -226,20 +263,37 @@ final class EveryRouteTest {
 
     private static void checkPermission(Route route, SoftAssertions softly) throws Exception {
         boolean open = PUBLIC.contains(route.toString());
+        // A callback without a sign-in is rejected for everybody.
+        List<Integer> served =
+                route.template.equals("/login/callback") ? List.of(403) : List.of(200, 303);
         softly.assertThat(send(route, "").statusCode())
                 .as("%s without credentials", route)
-                .isIn(open ? List.of(200, 303) : List.of(401));
-        HttpResponse<String> response = send(route, "alice:" + PASSWORD);
-        if (open || FILTERED.contains(route.toString())) {
-            softly.assertThat(response.statusCode()).as("%s", route).isIn(200, 303);
-            softly.assertThat(response.body())
-                    .as("%s", route)
-                    .doesNotContain("salaries", "payroll");
-        } else {
-            softly.assertThat(response.statusCode())
-                    .as("%s without an ACL: %s", route, response.body())
-                    .isEqualTo(403);
-        }
+                .isIn(open ? served : List.of(401));
+
+        // Carl's own ACLs allow everything, and those of his group deny it.
+        String token = issuer.token("carl", "contractors");
+        HttpResponse<String> asCarl =
+                route.template.matches("/(api/.*|status|metrics|safe-to-stop)?")
+                        ? send(
+                                route,
+                                "Cookie",
+                                issuer.signIn(http, "https://" + broker.address(), token))
+                        : send(route, "Authorization", "Bearer " + token);
+        Map<String, HttpResponse<String>> responses =
+                Map.of("no ACL", send(route, "alice:" + PASSWORD), "a denied group", asCarl);
+
+        responses.forEach((who, response) -> {
+            if (open || FILTERED.contains(route.toString())) {
+                softly.assertThat(response.statusCode()).as("%s with %s", route, who).isIn(served);
+                softly.assertThat(response.body())
+                        .as("%s with %s", route, who)
+                        .doesNotContain("salaries", "payroll");
+            } else {
+                softly.assertThat(response.statusCode())
+                        .as("%s with %s: %s", route, who, response.body())
+                        .isEqualTo(403);
+            }
+        });
     }
 
     private static void checkMemory(Route route) throws Exception {
@@ -259,6 +313,17 @@ final class EveryRouteTest {
 
     private static HttpResponse<String> send(Route route, String credentials)
             throws InterruptedException {
+        return send(
+                route,
+                "Authorization",
+                credentials.isEmpty()
+                        ? ""
+                        : "Basic "
+                                + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
+    }
+
+    private static HttpResponse<String> send(Route route, String header, String credentials)
+            throws InterruptedException {
         String site = "https://" + broker.address();
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(site + route.uri()))
@@ -272,9 +337,7 @@ final class EveryRouteTest {
             request.header("Accept", "application/vnd.kafka.v2+json");
         }
         if (!credentials.isEmpty()) {
-            request.header(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
+            request.header(header, credentials);
         }
         try {
             return http.send(request.build(), BodyHandlers.ofString());
