@@ -95,7 +95,7 @@ final class CreateCommand implements Callable<Integer> {
 
     private List<String> addressesIn(Optional<ClientSettings> settings) {
         return settings
-                .map(it -> it.resolved().get("addrs"))
+                .flatMap(ClientSettings::addresses)
                 .map(list -> ConnectionConfig.builder().addresses(list).build().addresses())
                 .orElseThrow(
                         () -> source.wrong("the source's address is missing: add --from HOST:PORT"))
