@@ -1,8 +1,12 @@
 package io.mlog.client;
 
+import io.mlog.model.ByteSize;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
 import io.mlog.model.Plural;
+import io.mlog.model.ResourceType;
+import io.mlog.protocol.ListClients;
 import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.PreviewChanges.Effect;
 import java.util.ArrayList;
@@ -10,8 +14,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a set of changes would delete, added up over the brokers that respond. Immutable.
@@ -21,7 +25,7 @@ import java.util.Map;
 public final class ChangePreview {
     private static final int MAX_LISTED = 20;
     private static final long BROKER_MS = 5000;
-    private static final List<String> UNITS = List.of("B", "KB", "MB", "GB", "TB");
+
     private static final String KEYS = "keys";
 
     /** A long list is cut, so final effects and large ones come first. */
@@ -34,8 +38,14 @@ public final class ChangePreview {
     private final List<Effect> effects;
     private final List<String> settings;
     private final boolean restricted;
+    private final List<String> uses;
 
     ChangePreview(Collection<PreviewChanges.Response> responses) {
+        this(responses, List.of());
+    }
+
+    private ChangePreview(Collection<PreviewChanges.Response> responses, List<String> uses) {
+        this.uses = uses;
         Map<List<String>, Effect> merged = new LinkedHashMap<>();
         for (PreviewChanges.Response response : responses) {
             for (Effect each : response.effects()) {
@@ -56,13 +66,34 @@ public final class ChangePreview {
     static ChangePreview of(ClusterCaller caller, PreviewChanges.Request request) {
         LiveNodes nodes = new LiveNodes(caller, BROKER_MS);
         try {
-            return new ChangePreview(nodes.ask(request).values());
+            return new ChangePreview(
+                    nodes.ask(request).values(), uses(nodes, request.deleteTopics()));
         } catch (MlogException e) {
             if (e.code() == ErrorCode.POLICY_VIOLATION) {
                 throw e;
             }
             // A change must stay possible if the brokers are too old, too busy or unreachable.
             return new ChangePreview(List.of());
+        }
+    }
+
+    /**
+     * The clients that still use the topics; empty if the brokers cannot list them for this client.
+     */
+    private static List<String> uses(LiveNodes nodes, List<String> topics) {
+        if (topics.isEmpty()
+                || !nodes.may(
+                        Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)) {
+            return List.of();
+        }
+        try {
+            var request =
+                    new ListClients.Request(
+                            topics.size() == 1 ? Optional.of(topics.get(0)) : Optional.empty(),
+                            Optional.empty());
+            return ClientList.of(nodes, request).uses(topics);
+        } catch (MlogException unavailable) {
+            return List.of();
         }
     }
 
@@ -104,6 +135,7 @@ public final class ChangePreview {
                                                     .orElseThrow()),
                                     rest.stream().filter(ChangePreview::isFinal).count()));
         }
+        uses.stream().filter(line -> !effects.isEmpty()).limit(MAX_LISTED).forEach(lines::add);
         if (restricted && !settings.isEmpty()) {
             lines.add("settings: topics that ACLs may hide from you are not listed.");
         }
@@ -130,11 +162,11 @@ public final class ChangePreview {
                                 .formatted(
                                         effect.kind().equals("compaction") ? "up to" : "about",
                                         Plural.of(effect.records(), "record"),
-                                        size(effect.localBytes()),
+                                        ByteSize.of(effect.localBytes()),
                                         effect.remoteBytes() == 0
                                                 ? ""
                                                 : ", "
-                                                        + size(effect.remoteBytes())
+                                                        + ByteSize.of(effect.remoteBytes())
                                                         + " in the remote store");
         return isPartial(effect)
                 ? "%s in %s, and an unknown number in %s that no leader has counted"
@@ -143,19 +175,6 @@ public final class ChangePreview {
                                 Plural.of(effect.counted(), "partition"),
                                 Plural.of(effect.partitions() - effect.counted(), "partition"))
                 : counted;
-    }
-
-    private static String size(long bytes) {
-        double scaled = (double) bytes;
-        int unit = 0;
-        for (; scaled >= 999.5 && unit < UNITS.size() - 1; unit++) {
-            scaled /= 1000;
-        }
-        return String.format(
-                Locale.ROOT,
-                unit > 0 && scaled < 9.95 ? "%.1f %s" : "%.0f %s",
-                scaled,
-                UNITS.get(unit));
     }
 
     private static boolean isPartial(Effect effect) {

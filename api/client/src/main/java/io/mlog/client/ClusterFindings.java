@@ -2,6 +2,8 @@ package io.mlog.client;
 
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.Diagnose;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Joins the findings of all nodes, so that a cause which several of them see is told once. */
@@ -20,6 +23,9 @@ final class ClusterFindings {
             List.of(Finding.PROBLEM, Finding.WARNING, Finding.NOTE);
     static final Comparator<Finding> WEIGHTIEST_FIRST =
             Comparator.comparingInt(finding -> LEVELS.indexOf(finding.level()));
+
+    static final Comparator<Diagnosis> GRAVEST_FIRST =
+            Comparator.comparing(Diagnosis::finding, WEIGHTIEST_FIRST);
 
     /** Each leader counts its own partitions for these; for the others every node counts all. */
     private static final Set<String> OF_LEADERS = Set.of("DAMAGED_LOG", "OPEN_TRANSACTION");
@@ -60,59 +66,87 @@ final class ClusterFindings {
     }
 
     static List<Finding> of(LiveNodes nodes, Optional<String> topic, OptionalInt partition) {
-        var answers = nodes.ask(new ListFindings.Request(topic, partition, false));
-        List<Finding> all =
+        return Diagnosis.findings(diagnose(nodes, topic, partition));
+    }
+
+    static List<Diagnosis> diagnose(
+            LiveNodes nodes, Optional<String> topic, OptionalInt partition) {
+        var answers =
+                nodes.collect(node ->
+                        nodes.send(node, new Diagnose.Request(topic, partition))
+                                .thenApply(Diagnose.Response::diagnoses)
+                                .exceptionallyCompose(failure ->
+                                        LiveNodes.isTooOld(failure)
+                                                ? nodes.send(
+                                                                node,
+                                                                new ListFindings.Request(
+                                                                        topic, partition, false))
+                                                        .thenApply(older ->
+                                                                older.findings().stream()
+                                                                        .map(OlderRemedies::of)
+                                                                        .toList())
+                                                : CompletableFuture.failedFuture(failure)));
+        List<Diagnosis> all =
                 answers.values().stream()
-                        .flatMap(answer -> answer.findings().stream())
+                        .flatMap(List::stream)
                         .collect(Collectors.toCollection(ArrayList::new));
         for (DescribeCluster.Node node : nodes.members()) {
             if (!answers.containsKey(node) && node.state().equals("up")) {
                 all.add(
-                        Finding.of(
-                                Finding.WARNING,
-                                FindingCause.BROKER_AWAY,
-                                "broker",
-                                node.id(),
-                                0,
-                                node.id()
-                                        + " did not report its status, so the partitions it leads were not checked."));
+                        Diagnosis.of(
+                                Finding.of(
+                                        Finding.WARNING,
+                                        FindingCause.BROKER_AWAY,
+                                        "broker",
+                                        node.id(),
+                                        0,
+                                        node.id()
+                                                + " did not report its status, so the partitions it leads were not checked.")));
             }
         }
         return joined(all);
     }
 
     /** The findings about a group that only brokers know. */
-    static List<Finding> ofGroup(LiveNodes nodes, String group) {
-        return of(nodes, Optional.empty(), OptionalInt.empty()).stream()
-                .filter(each -> each.about().equals("group") && each.name().equals(group))
+    static List<Diagnosis> ofGroup(LiveNodes nodes, String group) {
+        return diagnose(nodes, Optional.empty(), OptionalInt.empty()).stream()
+                .filter(each ->
+                        each.finding().about().equals("group")
+                                && each.finding().name().equals(group))
                 .toList();
     }
 
-    static List<Finding> joined(List<Finding> all) {
+    static List<Diagnosis> joined(List<Diagnosis> all) {
         Set<String> explained =
                 all.stream()
+                        .map(Diagnosis::finding)
                         .filter(each -> OF_OUTAGES.contains(each.cause()))
                         .map(Finding::name)
                         .collect(Collectors.toSet());
-        Map<String, Finding> byCause = new TreeMap<>();
-        for (Finding each : all) {
+        Map<String, Diagnosis> byCause = new TreeMap<>();
+        for (Diagnosis diagnosis : all) {
+            Finding each = diagnosis.finding();
             boolean symptom = SYMPTOMS.contains(each.cause());
             if (each.cause().equals(Finding.NOT_CHECKED)) {
-                byCause.put(each.sentence(), each);
+                byCause.put(each.sentence(), diagnosis);
             } else if (!symptom || !explained.contains(each.name())) {
                 byCause.merge(
                         String.join(" ", each.about(), each.name(), symptom ? "" : each.cause()),
-                        each,
+                        diagnosis,
                         ClusterFindings::join);
             }
         }
-        return byCause.values().stream().sorted(WEIGHTIEST_FIRST).toList();
+        return byCause.values().stream().sorted(GRAVEST_FIRST).toList();
     }
 
-    private static Finding join(Finding one, Finding other) {
-        Finding told = WEIGHTIEST_FIRST.compare(one, other) <= 0 ? one : other;
-        return OF_LEADERS.contains(told.cause())
-                ? told.withPartitions(one.partitions() + other.partitions())
-                : told;
+    private static Diagnosis join(Diagnosis one, Diagnosis other) {
+        Diagnosis graver = GRAVEST_FIRST.compare(one, other) <= 0 ? one : other;
+        return OF_LEADERS.contains(graver.finding().cause())
+                ? new Diagnosis(
+                        graver.finding()
+                                .withPartitions(
+                                        one.finding().partitions() + other.finding().partitions()),
+                        graver.remedies())
+                : graver;
     }
 }

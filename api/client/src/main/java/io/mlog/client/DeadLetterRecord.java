@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A record of a dead-letter topic, with the origin that its headers state. Any producer of that
  * topic can write these headers.
  *
+ * @param topicId of the origin; empty in the dead letters of brokers before 0.4.0
  * @param headers the original record's headers; empty if the broker did not copy them
  */
 record DeadLetterRecord(
@@ -22,6 +24,7 @@ record DeadLetterRecord(
         String group,
         TopicPartition origin,
         long originOffset,
+        Optional<String> topicId,
         Optional<List<RecordHeader>> headers) {
     private static final String PREFIX = "__dlq.errors.";
     private static final Pattern TOPIC = Pattern.compile("[\\w.-]{1,249}");
@@ -48,6 +51,7 @@ record DeadLetterRecord(
                         group,
                         new TopicPartition(topic, (int) partition),
                         offset,
+                        Optional.ofNullable(last.get("topic.id")),
                         copied < 0
                                 ? Optional.empty()
                                 : Optional.of(record.headers().subList(0, copied))));
@@ -58,14 +62,25 @@ record DeadLetterRecord(
         return headers.isPresent() || record.key() != null || record.value() != null;
     }
 
+    /** Whether the origin was in an earlier topic of the same name. */
+    boolean predates(TopicId present) {
+        return topicId.filter(id -> !id.equals(present.toString())).isPresent();
+    }
+
+    /** Whether only a timestamp can relate the record at the origin to this dead letter. */
+    boolean isUnverifiable() {
+        return topicId.isEmpty() && !hasContent();
+    }
+
     /**
-     * Whether the record at the origin is the one that failed, and not one of a recreated topic.
+     * Whether the record at the origin is the one that failed, unless this dead letter {@link
+     * #predates} the topic.
      */
     boolean isOf(FetchedRecord candidate) {
         return hasContent()
                 ? Objects.equals(record.key(), candidate.key())
                         && Objects.equals(record.value(), candidate.value())
-                : candidate.timestampMs() <= record.timestampMs();
+                : topicId.isPresent() || candidate.timestampMs() <= record.timestampMs();
     }
 
     /** Negative unless the text is a number from 0 to {@code max}. */

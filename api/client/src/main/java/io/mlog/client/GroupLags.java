@@ -4,6 +4,8 @@ import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.ReplayGroups;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
@@ -18,11 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Asks coordinators where groups stand, and leaders what waits there. Blocks; one use. */
@@ -169,22 +174,27 @@ final class GroupLags {
         List<ShareLag> shares =
                 new ShareQuery(caller, nodes)
                         .run(groups.stream().filter(ShareProgress::appliesTo).toList());
+        Map<String, Integer> counts = partitionCounts(groups.stream().flatMap(GroupLags::topics));
         long askedMs = System.currentTimeMillis();
         Map<PartitionOffset, DescribeLag.Lag> known =
                 lagsAt(
                         Stream.concat(
-                                groups.stream().flatMap(GroupLags::offsets),
+                                groups.stream()
+                                        .flatMap(group ->
+                                                Stream.concat(
+                                                        offsets(group),
+                                                        uncommitted(group, counts))),
                                 shares.stream().flatMap(share -> share.offsets(askedMs))));
         long nowMs = System.currentTimeMillis();
         return Stream.concat(
                         groups.stream()
                                 .filter(group -> !ShareProgress.appliesTo(group))
-                                .map(group -> lag(group, known, nowMs)),
+                                .map(group -> lag(group, uncommitted(group, counts), known, nowMs)),
                         shares.stream().map(share -> share.complete(known, nowMs)))
                 .toList();
     }
 
-    private Map<PartitionOffset, DescribeLag.Lag> lagsAt(Stream<PartitionOffset> offsets) {
+    Map<PartitionOffset, DescribeLag.Lag> lagsAt(Stream<PartitionOffset> offsets) {
         Map<PartitionOffset, DescribeLag.Lag> known = new HashMap<>();
         for (List<PartitionOffset> some :
                 Chunks.of(offsets.distinct().toList(), DescribeLag.MAX_OFFSETS)) {
@@ -195,13 +205,75 @@ final class GroupLags {
         return known;
     }
 
+    /** Omits the topics that cannot be described now, such as deleted ones. */
+    Map<String, Integer> partitionCounts(Stream<String> topics) {
+        Map<String, Integer> counts = new ConcurrentHashMap<>();
+        Deadline deadline = Deadline.in(ClusterQueries.NODE_MS, caller.clock());
+        for (List<String> some : Chunks.of(topics.distinct().toList(), GROUPS_AT_ONCE)) {
+            some.stream()
+                    .map(name ->
+                            caller.topic(name, false, deadline)
+                                    .thenAccept(
+                                            topic -> counts.put(name, topic.partitions().size())))
+                    .toList()
+                    .forEach(described ->
+                            caller.await(described.handle((done, failure) -> failure == null)));
+        }
+        return counts;
+    }
+
+    private static Stream<String> topics(DescribeGroup.Response group) {
+        return ShareProgress.appliesTo(group) || ReplayGroups.contains(group.group())
+                ? Stream.empty()
+                : Stream.concat(
+                                group.offsets().stream().map(DescribeGroup.Offset::partition),
+                                group.members().stream()
+                                        .flatMap(member -> member.assigned().stream()))
+                        .map(TopicPartition::topic)
+                        .distinct();
+    }
+
+    /** The first offset of each partition of the group's topics that has no commit. */
+    private static Stream<PartitionOffset> uncommitted(
+            DescribeGroup.Response group, Map<String, Integer> counts) {
+        Set<TopicPartition> committed =
+                group.offsets().stream()
+                        .map(DescribeGroup.Offset::partition)
+                        .collect(Collectors.toSet());
+        return topics(group)
+                .flatMap(topic -> starts(topic, counts))
+                .filter(each -> !committed.contains(each.topicPartition()));
+    }
+
+    static Stream<PartitionOffset> starts(String topic, Map<String, Integer> counts) {
+        return IntStream.range(0, counts.getOrDefault(topic, 0))
+                .mapToObj(partition -> new PartitionOffset(topic, partition, 0));
+    }
+
     private static GroupLag lag(
-            DescribeGroup.Response group, Map<PartitionOffset, DescribeLag.Lag> known, long nowMs) {
+            DescribeGroup.Response group,
+            Stream<PartitionOffset> uncommitted,
+            Map<PartitionOffset, DescribeLag.Lag> known,
+            long nowMs) {
+        Stream<DescribeLag.Lag> withoutCommit =
+                uncommitted
+                        .map(known::get)
+                        .filter(lag -> lag != null && lag.records() > 0)
+                        .map(lag ->
+                                new DescribeLag.Lag(
+                                        lag.at(),
+                                        lag.start(),
+                                        lag.end(),
+                                        0,
+                                        OptionalLong.empty(),
+                                        false,
+                                        lag.gaps(),
+                                        lag.readOnly()));
         return new GroupLag(
                 group,
-                offsets(group)
-                        .map(known::get)
-                        .filter(Objects::nonNull)
+                Stream.concat(
+                                offsets(group).map(known::get).filter(Objects::nonNull),
+                                withoutCommit)
                         .collect(Collectors.toMap(lag -> lag.at().topicPartition(), lag -> lag)),
                 nowMs);
     }

@@ -2,6 +2,7 @@ package io.mlog.client;
 
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.HoldingTransaction;
+import io.mlog.client.why.Symptoms;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AcceptLoss;
@@ -9,7 +10,9 @@ import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeSecurity;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.RecordFilter;
@@ -17,13 +20,14 @@ import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /**
  * Searches records, measures consumer lag and reports problems as structured data. Created by
@@ -52,7 +56,43 @@ public final class Inspector {
 
     /** Returns a survey that examines only the groups that {@code wanted} accepts. */
     public Survey survey(Predicate<ListGroups.Group> wanted) {
+        return examine(wanted).survey();
+    }
+
+    /** Returns a survey with the commands of its findings, and the pending dead letters. */
+    public Examination examine(Predicate<ListGroups.Group> wanted) {
         return Survey.of(caller, wanted);
+    }
+
+    /** Returns {@link #findings(String)} with their commands. */
+    public List<Diagnosis> diagnoses(String topic) {
+        return ClusterFindings.diagnose(nodes(), Optional.of(topic), OptionalInt.empty());
+    }
+
+    /** Returns {@link #findings(TopicPartition)} with their commands. */
+    public List<Diagnosis> diagnoses(TopicPartition partition) {
+        return ClusterFindings.diagnose(
+                nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
+    }
+
+    /** Returns {@link #groupFindings} with their commands. */
+    public List<Diagnosis> diagnoses(GroupLag lag) {
+        LiveNodes nodes = nodes();
+        List<Diagnosis> all = new ArrayList<>(ClusterFindings.ofGroup(nodes, lag.group().group()));
+        all.addAll(Survey.diagnoses(lag, new DeadLetterCounts(caller, nodes).of(List.of(lag))));
+        return Symptoms.without(all).stream().sorted(ClusterFindings.GRAVEST_FIRST).toList();
+    }
+
+    /** Counts the pending dead letters of those groups that have a dead-letter topic, by group. */
+    public Map<String, PendingDeadLetters> deadLetters(List<GroupLag> groups) {
+        return groups.stream().anyMatch(each -> each.share().isPresent())
+                ? new DeadLetterCounts(caller, nodes()).of(groups)
+                : Map.of();
+    }
+
+    /** Returns who is connected, or has left recently. Needs DESCRIBE on the cluster. */
+    public ClientList clients(ListClients.Request request) {
+        return ClientList.of(nodes(), request);
     }
 
     /** Returns the topics, sorted by name, with totals across their partition leaders. */
@@ -97,27 +137,29 @@ public final class Inspector {
      * first.
      */
     public List<Finding> groupFindings(GroupLag lag) {
-        return Stream.concat(
-                        ClusterFindings.ofGroup(nodes(), lag.group().group()).stream(),
-                        lag.findings().stream())
-                .sorted(ClusterFindings.WEIGHTIEST_FIRST)
-                .toList();
+        return Diagnosis.findings(diagnoses(lag));
     }
 
     /**
      * Accepts a loss that a finding reports for a share group, as {@link AcceptLoss} describes.
+     * Without {@code unreadable}, that includes deleted dead letters.
      *
      * @return whether the group had such a finding
      */
     public boolean acceptLoss(String group, boolean unreadable) {
         LiveNodes nodes = nodes();
-        boolean found = false;
-        for (var node : nodes.members()) {
-            if (node.state().equals("up")) {
-                found |= nodes.ask(node, new AcceptLoss.Request(group, unreadable)).found();
-            }
-        }
-        return found;
+        return new DeliberateLosses(caller, nodes).accept(group, unreadable);
+    }
+
+    /**
+     * Runs a deliberate deletion of records of a topic, which share groups then do not report as a
+     * loss. A loss that was reported before stays reported, as does one that the client is not
+     * allowed to accept.
+     *
+     * <p>For mlog's own modules; not part of the stable API.
+     */
+    public <T> T deletingRecords(String topic, Supplier<T> deletion) {
+        return new DeliberateLosses(caller, nodes()).around(topic, deletion);
     }
 
     /** Returns the brokers' notes, such as the balancer's plan, without examining any group. */

@@ -3,15 +3,20 @@ package io.mlog.client;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The nodes that were alive a moment ago. A question about partitions goes to all of them, and each
@@ -68,10 +73,22 @@ final class LiveNodes {
      * @throws MlogException when none does, with a refusal if there was one
      */
     <R extends RpcResponse> Map<DescribeCluster.Node, R> ask(RpcRequest<R> request) {
+        return collect(node -> send(node, request));
+    }
+
+    /** Whether a broker has rejected a request that it does not know. */
+    static boolean isTooOld(Throwable failure) {
+        return MlogException.causeOf(failure) instanceof MlogException error
+                && error.code() == ErrorCode.UNKNOWN_TYPE;
+    }
+
+    /** As {@link #ask(RpcRequest)}, for a query of several steps. */
+    <R> Map<DescribeCluster.Node, R> collect(
+            Function<DescribeCluster.Node, CompletableFuture<R>> query) {
         Map<DescribeCluster.Node, CompletableFuture<R>> asked = new LinkedHashMap<>();
         nodes.stream()
                 .filter(node -> !node.state().equals("failed"))
-                .forEach(node -> asked.put(node, send(node, request)));
+                .forEach(node -> asked.put(node, query.apply(node)));
         Map<DescribeCluster.Node, R> answers = new LinkedHashMap<>();
         MlogException failure =
                 new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "no broker is online");
@@ -86,6 +103,27 @@ final class LiveNodes {
             throw failure;
         }
         return answers;
+    }
+
+    /**
+     * Whether the client has a permission. Unlike a denied request, this leaves no audit line. An
+     * older broker cannot tell, and counts as a yes.
+     */
+    boolean may(Operation operation, ResourceType type, String name) {
+        var request =
+                new ExplainAccess.Request(
+                        Optional.empty(), List.of(), Optional.empty(), operation, type, name);
+        try {
+            ExplainAccess.Response decision =
+                    caller.await(
+                            caller.any(
+                                    request,
+                                    RetryPolicy.ALWAYS,
+                                    Deadline.in(ClusterQueries.NODE_MS, caller.clock())));
+            return decision.allowed() || decision.trial();
+        } catch (MlogException unknown) {
+            return isTooOld(unknown);
+        }
     }
 
     <R extends RpcResponse> R ask(DescribeCluster.Node node, RpcRequest<R> request) {

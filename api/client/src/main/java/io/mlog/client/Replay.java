@@ -74,12 +74,14 @@ public final class Replay {
      * @param topics the number of previewed, sent or skipped dead letters, by original topic
      * @param withoutHeaders how many of these have no known headers, because the headers were not
      *     copied and the original is deleted
+     * @param unverified how many of these come from an original that only its timestamp identifies
      * @param sample the first 20 dead letters of a preview
      * @param rest the ranges for the next step; empty at the end
      */
     public record Step(
             Map<String, Long> topics,
             long withoutHeaders,
+            long unverified,
             List<Problem> problems,
             List<Entry> sample,
             List<Range> rest) {}
@@ -121,6 +123,15 @@ public final class Replay {
                                                 .collect(Collectors.toSet())));
     }
 
+    /**
+     * Records that the dead letters which a topic has already deleted are no loss for a group that
+     * starts to use it.
+     */
+    public static void startAtOldest(AdminClient admin, String group, String topic) {
+        ClusterCaller caller = admin.records().caller();
+        new DeliberateLosses(caller, new LiveNodes(caller)).acceptDeadLetters(group, topic);
+    }
+
     /** The topic from which the dead letters are read. */
     public String deadLetterTopic() {
         return deadLetterTopic;
@@ -152,6 +163,7 @@ public final class Replay {
             if (action != Action.PREVIEW) {
                 progress.lock();
             }
+            sender.forgetTopics();
             return new ReplayStep(admin, group, selected, sender, progress, action)
                     .run(deadLetterTopic, ranges);
         }

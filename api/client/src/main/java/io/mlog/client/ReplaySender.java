@@ -41,13 +41,24 @@ final class ReplaySender {
      *
      * @param offset of its dead letter
      * @param headersLost whether neither the dead letter nor the original provided the headers
+     * @param unverified whether the record may be that of a recreated topic
      */
-    record Job(long offset, TopicPartition target, NewRecord record, boolean headersLost) {}
+    record Job(
+            long offset,
+            TopicPartition target,
+            NewRecord record,
+            boolean headersLost,
+            boolean unverified) {}
 
     ReplaySender(AdminClient admin, Set<String> allowedTopics) {
         this.admin = admin;
         this.caller = admin.records().caller();
         this.allowedTopics = allowedTopics;
+    }
+
+    /** A topic may have been recreated since the last step, for example during a confirmation. */
+    void forgetTopics() {
+        topics.clear();
     }
 
     /** Empty if the dead letter cannot be replayed; {@code problem} then gets the reason. */
@@ -73,13 +84,19 @@ final class ReplaySender {
         int partitions = topic.partitions().size();
         int partition = letter.origin().partition();
         Optional<FetchedRecord> original =
-                letter.headers().isEmpty() && partition < partitions
+                letter.headers().isEmpty()
+                                && partition < partitions
+                                && !letter.predates(topic.topicId())
                         ? original(letter)
                         : Optional.empty();
         if (original.isEmpty() && !letter.hasContent()) {
             problem.accept(
-                    "the key and value were not copied, and the original in %s is deleted or is newer than its dead letter"
-                            .formatted(name));
+                    "the key and value were not copied, and the original in %s is %s"
+                            .formatted(
+                                    name,
+                                    letter.predates(topic.topicId())
+                                            ? "lost, because the topic was deleted and created again"
+                                            : "deleted or is newer than its dead letter"));
             return Optional.empty();
         }
         FetchedRecord source = original.orElse(letter.record());
@@ -98,7 +115,8 @@ final class ReplaySender {
                         letter.record().offset(),
                         new TopicPartition(name, partition),
                         record,
-                        headers.isEmpty()));
+                        headers.isEmpty(),
+                        letter.isUnverifiable()));
     }
 
     private Optional<DescribeTopic.Response> describe(String topic) {

@@ -40,6 +40,7 @@ final class ReplayStep {
     private final Map<String, Replay.Problem> problems = new LinkedHashMap<>();
     private final List<Replay.Entry> sample = new ArrayList<>();
     private long withoutHeaders;
+    private long unverified;
     private long readBytes;
 
     ReplayStep(
@@ -70,7 +71,7 @@ final class ReplayStep {
             }
         }
         return new Replay.Step(
-                topics, withoutHeaders, List.copyOf(problems.values()), sample, rest);
+                topics, withoutHeaders, unverified, List.copyOf(problems.values()), sample, rest);
     }
 
     private boolean isOver() {
@@ -199,6 +200,7 @@ final class ReplayStep {
             finished.add(job.offset());
             topics.merge(job.target().topic(), 1L, Long::sum);
             withoutHeaders += job.headersLost() ? 1 : 0;
+            unverified += job.unverified() ? 1 : 0;
         }
 
         private void fail(long offset, String reason) {

@@ -51,6 +51,15 @@ final class ReplayedOffsets {
         return range == null ? offset : Math.max(offset, range.getValue());
     }
 
+    /** The number of offsets from {@code from} up to {@code to} that are not in the set. */
+    long pendingBetween(long from, long to) {
+        long pending = Math.max(0, to - from);
+        for (Map.Entry<Long, Long> range : ranges.entrySet()) {
+            pending -= Math.max(0, Math.min(to, range.getValue()) - Math.max(from, range.getKey()));
+        }
+        return pending;
+    }
+
     void add(long from, long to) {
         if (from < to) {
             Map.Entry<Long, Long> before = ranges.floorEntry(from);

@@ -1,21 +1,27 @@
 package io.mlog.client;
 
 import io.mlog.client.why.GroupLag;
+import io.mlog.client.why.Symptoms;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.TopicHealth;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * An overview of a cluster.
@@ -24,7 +30,7 @@ import java.util.function.Predicate;
  *     if the cluster is healthy
  * @param topics the topics, sorted by name, with totals across their partition leaders
  * @param groups the groups, highest lag first
- * @param notes advice, and what was not checked
+ * @param notes advice, pending dead letters, and what was not checked
  */
 public record Survey(
         List<Finding> findings,
@@ -32,6 +38,10 @@ public record Survey(
         List<DescribeLoad.Topic> topics,
         List<GroupLag> groups,
         List<Finding> notes) {
+    /** The notes about groups that the overview of a cluster includes. */
+    private static final Set<String> OF_FAILED_JOBS =
+            Set.of("DEAD_LETTERS_PENDING", "DEAD_LETTERS_DELETED", "RECORDS_DISCARDED");
+
     public Survey {
         findings = List.copyOf(findings);
         brokers = List.copyOf(brokers);
@@ -49,6 +59,14 @@ public record Survey(
         this(findings, brokers, topics, groups, List.of());
     }
 
+    /**
+     * Whether a finding says that jobs of a share group have failed, although the cluster may be
+     * healthy.
+     */
+    public static boolean isOfFailedJobs(Finding finding) {
+        return OF_FAILED_JOBS.contains(finding.cause());
+    }
+
     /** Whether a note says that something was not checked. */
     public boolean isPartial() {
         return notes.stream().anyMatch(each -> each.cause().equals(Finding.NOT_CHECKED));
@@ -64,7 +82,7 @@ public record Survey(
         return List.copyOf(topics.values());
     }
 
-    static Survey of(ClusterCaller caller, Predicate<ListGroups.Group> wanted) {
+    static Examination of(ClusterCaller caller, Predicate<ListGroups.Group> wanted) {
         LiveNodes nodes = new LiveNodes(caller);
         List<DescribeLoad.Topic> topics = topics(nodes);
         List<Finding> findings = new ArrayList<>();
@@ -87,7 +105,10 @@ public record Survey(
         }
         // After the groups, because describing a share group makes its leaders notice deleted
         // records.
-        findings.addAll(0, ClusterFindings.of(nodes, Optional.empty(), OptionalInt.empty()));
+        List<Diagnosis> all =
+                new ArrayList<>(
+                        ClusterFindings.diagnose(nodes, Optional.empty(), OptionalInt.empty()));
+        findings.addAll(0, Diagnosis.findings(all));
         notes.addAll(0, findings.stream().filter(ClusterFindings::isClusterNote).toList());
         // A broker with a finding of its own is reported once.
         findings.stream()
@@ -100,17 +121,43 @@ public record Survey(
                             "Some of the groups coordinated by %s cannot be described right now."
                                     .formatted(String.join(", ", silent))));
         }
-        long partial = groups.stream().filter(GroupLag::isPartial).count();
+        long partial = groups.stream().filter(GroupLag::hasUnreadLag).count();
         if (partial > 0) {
             notes.add(
                     Finding.notChecked(
                             "Some partitions of %s were not checked, because no leader reported their lag. To see the groups, run mlog group lag."
                                     .formatted(Plural.of(partial, "group"))));
         }
-        groups.forEach(group -> findings.addAll(group.findings()));
+        Map<String, PendingDeadLetters> deadLetters =
+                new DeadLetterCounts(caller, nodes).of(groups);
+        for (GroupLag group : groups) {
+            List<Diagnosis> own = diagnoses(group, deadLetters);
+            all.addAll(own);
+            findings.addAll(Diagnosis.findings(own));
+        }
+        Map<Finding, List<Remedy>> remedies = new HashMap<>();
+        all.forEach(each -> remedies.put(each.finding(), each.remedies()));
+        Set<Finding> distinct = Set.copyOf(Diagnosis.findings(Symptoms.without(all)));
+        findings.removeIf(each -> remedies.containsKey(each) && !distinct.contains(each));
+        findings.stream()
+                .filter(each ->
+                        each.level().equals(Finding.NOTE) && OF_FAILED_JOBS.contains(each.cause()))
+                .forEach(notes::add);
         findings.removeIf(finding -> finding.level().equals(Finding.NOTE));
         findings.sort(ClusterFindings.WEIGHTIEST_FIRST);
-        return new Survey(findings, nodes.members(), topics, groups, notes);
+        return new Examination(
+                new Survey(findings, nodes.members(), topics, groups, notes),
+                remedies,
+                deadLetters);
+    }
+
+    /** The findings about a group that the client computes. */
+    static List<Diagnosis> diagnoses(GroupLag group, Map<String, PendingDeadLetters> deadLetters) {
+        PendingDeadLetters pending = deadLetters.get(group.group().group());
+        return pending == null
+                ? group.diagnoses()
+                : Stream.concat(group.diagnoses().stream(), pending.diagnoses(group).stream())
+                        .toList();
     }
 
     private static DescribeLoad.Topic sum(DescribeLoad.Topic one, DescribeLoad.Topic other) {

@@ -11,6 +11,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +77,14 @@ final class WhyQueries {
     List<String> group(GroupOverview overview) {
         if (ShareProgress.appliesTo(overview.group())) {
             LiveNodes nodes = new LiveNodes(caller);
-            return Why.shareGroup(
-                    new GroupLags(caller, nodes).one(overview.group()),
-                    ClusterFindings.ofGroup(nodes, overview.group().group()));
+            GroupLag lag = new GroupLags(caller, nodes).one(overview.group());
+            List<Diagnosis> reported =
+                    new ArrayList<>(ClusterFindings.ofGroup(nodes, overview.group().group()));
+            new DeadLetterCounts(caller, nodes)
+                    .of(List.of(lag))
+                    .values()
+                    .forEach(pending -> reported.addAll(pending.diagnoses(lag)));
+            return Why.shareGroup(lag, Diagnosis.findings(reported));
         }
         List<HoldingTransaction> holding =
                 overview.heldBack().stream()
@@ -93,7 +99,14 @@ final class WhyQueries {
     private Stream<Finding> warnings(GroupOverview overview) {
         GroupLag lag = new GroupLags(caller, new LiveNodes(caller)).one(overview.group());
         return new Inspector(caller)
-                .groupFindings(lag).stream().filter(WhyQueries::addsToExplanation);
+                .groupFindings(lag).stream()
+                        .filter(each ->
+                                addsToExplanation(each)
+                                        || (each.cause()
+                                                        .equals(
+                                                                FindingCause.NOTHING_COMMITTED
+                                                                        .name())
+                                                && !lag.uncommitted().isEmpty()));
     }
 
     private static boolean addsToExplanation(Finding finding) {

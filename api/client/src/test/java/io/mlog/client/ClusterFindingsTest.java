@@ -2,6 +2,7 @@ package io.mlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterFindingsTest {
     @Test
     void aProblemOfTheRemoteStoreDoesNotHideThatABrokerIsBehind() {
-        Finding behind = of("BROKER_BEHIND");
+        Diagnosis behind = of("BROKER_BEHIND");
 
         assertThat(ClusterFindings.joined(List.of(behind, of("UPLOADS_BEHIND")))).contains(behind);
         assertThat(ClusterFindings.joined(List.of(behind, of("DISK_FULL")))).doesNotContain(behind);
@@ -17,8 +18,8 @@ final class ClusterFindingsTest {
 
     @Test
     void eachIncompleteCheckIsReportedOnce() {
-        Finding disk = Finding.notChecked("disk");
-        Finding store = Finding.notChecked("store");
+        Diagnosis disk = Diagnosis.of(Finding.notChecked("disk"));
+        Diagnosis store = Diagnosis.of(Finding.notChecked("store"));
 
         assertThat(ClusterFindings.joined(List.of(disk, store, disk))).containsExactly(disk, store);
     }
@@ -29,7 +30,7 @@ final class ClusterFindingsTest {
                 .hasSize(2);
     }
 
-    private static Finding of(String cause) {
-        return new Finding(Finding.WARNING, cause, "broker", "node-1", 1, cause);
+    private static Diagnosis of(String cause) {
+        return Diagnosis.of(new Finding(Finding.WARNING, cause, "broker", "node-1", 1, cause));
     }
 }

@@ -19,6 +19,10 @@ record Engine(Object broker) {
         BrokerClasses.call(broker, "createTopic", name, partitions);
     }
 
+    void createQueue(WantedQueue queue) {
+        BrokerClasses.call(broker, "createQueue", queue.topic(), queue.group(), queue.configs());
+    }
+
     /** Does nothing when it does not run. */
     void stop() {
         BrokerClasses.call(broker, "stop");

@@ -50,6 +50,7 @@ public final class MlogBroker implements AutoCloseable {
         private final Map<String, String> settings = new LinkedHashMap<>();
         private final Map<String, String> users = new LinkedHashMap<>();
         private final List<String> acls = new ArrayList<>();
+        private final List<WantedQueue> queues = new ArrayList<>();
         private boolean tls;
         private int port;
 
@@ -68,6 +69,23 @@ public final class MlogBroker implements AutoCloseable {
                                 .formatted(name, partitions));
             }
             topics.put(name, partitions);
+            return this;
+        }
+
+        /** Sets up a work queue at startup, whose share group has the name of the topic. */
+        public Builder queue(String topic) {
+            return queue(topic, topic, Map.of());
+        }
+
+        /**
+         * Sets up a work queue at startup, as {@code mlog queue create} does: the topic, unless
+         * {@link #topic} declares it, the configs of the share group, and the dead-letter topic
+         * {@code dlq.TOPIC}.
+         *
+         * @param groupConfigs replace the defaults, such as {@code share.delivery.count.limit}
+         */
+        public Builder queue(String topic, String group, Map<String, String> groupConfigs) {
+            queues.add(new WantedQueue(topic, group, Map.copyOf(groupConfigs)));
             return this;
         }
 
@@ -151,7 +169,8 @@ public final class MlogBroker implements AutoCloseable {
                     BrokerClasses.newCluster(brokers, port, security.brokerSettings(settings)),
                     security,
                     brokers,
-                    topics);
+                    topics,
+                    queues);
         }
     }
 

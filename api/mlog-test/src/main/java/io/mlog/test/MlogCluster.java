@@ -24,7 +24,11 @@ public final class MlogCluster implements AutoCloseable {
     private final List<MlogBroker> brokers = new ArrayList<>();
 
     MlogCluster(
-            ClusterEngine engine, SecurityEngine security, int size, Map<String, Integer> topics) {
+            ClusterEngine engine,
+            SecurityEngine security,
+            int size,
+            Map<String, Integer> topics,
+            List<WantedQueue> queues) {
         this.security = security;
         this.engine = engine;
         try {
@@ -33,6 +37,11 @@ public final class MlogCluster implements AutoCloseable {
             }
             security.addTo(engine.broker(1));
             topics.forEach(engine.broker(1)::createTopic);
+            queues.forEach(engine.broker(1)::createQueue);
+            if (!queues.isEmpty()) {
+                // A leader without the configs would start the group at the latest offset.
+                engine.awaitInSync();
+            }
         } catch (RuntimeException e) {
             closeAll().forEach(e::addSuppressed);
             throw e;

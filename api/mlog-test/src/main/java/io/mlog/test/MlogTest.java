@@ -28,6 +28,15 @@ public @interface MlogTest {
     String[] topics() default {};
 
     /**
+     * Work queues to set up at startup: {@code "jobs"}, or {@code "jobs:workers"} for the share
+     * group {@code workers}; see {@link MlogBroker.Builder#queue(String, String, java.util.Map)}.
+     */
+    String[] queues() default {};
+
+    /** Group configs for all {@link #queues}, each as {@code "NAME=VALUE"}. */
+    String[] queueConfigs() default {};
+
+    /**
      * The number of brokers. With more than one, declare the parameter as a {@link MlogCluster}.
      */
     int brokers() default 1;

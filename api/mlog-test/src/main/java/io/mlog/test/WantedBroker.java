@@ -1,7 +1,10 @@
 package io.mlog.test;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.commons.support.AnnotationSupport;
 
@@ -13,7 +16,8 @@ record WantedBroker(
         String schemaRegistryProperty,
         boolean tls,
         List<String> users,
-        List<String> acls) {
+        List<String> acls,
+        List<WantedQueue> queues) {
     /** By the annotation of the class, or of one around it; without one, an empty broker. */
     static WantedBroker of(Class<?> tests) {
         for (@Nullable Class<?> type = tests; type != null; type = type.getEnclosingClass()) {
@@ -27,10 +31,11 @@ record WantedBroker(
                         said.schemaRegistryProperty(),
                         said.tls(),
                         List.of(said.users()),
-                        List.of(said.acls()));
+                        List.of(said.acls()),
+                        queues(said));
             }
         }
-        return new WantedBroker(List.of(), 1, "", "", false, List.of(), List.of());
+        return new WantedBroker(List.of(), 1, "", "", false, List.of(), List.of(), List.of());
     }
 
     MlogCluster start() {
@@ -45,7 +50,24 @@ record WantedBroker(
         }
         users.forEach(user -> addUser(broker, user));
         acls.forEach(broker::acl);
+        queues.forEach(queue -> broker.queue(queue.topic(), queue.group(), queue.configs()));
         return (tls ? broker.tls() : broker).startCluster(brokers);
+    }
+
+    private static List<WantedQueue> queues(MlogTest said) {
+        Map<String, String> configs = new HashMap<>();
+        for (String config : said.queueConfigs()) {
+            String[] parts = config.split("=", 2);
+            if (parts.length < 2) {
+                throw new IllegalArgumentException(
+                        "@MlogTest(queueConfigs = \"%s\"): expected NAME=VALUE".formatted(config));
+            }
+            configs.put(parts[0].strip(), parts[1].strip());
+        }
+        return Stream.of(said.queues())
+                .map(queue -> queue.split(":", 2))
+                .map(names -> new WantedQueue(names[0], names[names.length - 1], configs))
+                .toList();
     }
 
     private static void addUser(MlogBroker.Builder broker, String user) {

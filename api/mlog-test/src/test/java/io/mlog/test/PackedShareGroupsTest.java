@@ -1,6 +1,7 @@
 package io.mlog.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,5 +108,33 @@ class PackedShareGroupsTest {
             assertThat(worker.commitSync().values()).containsExactly(Optional.empty());
         }
         return deliveries;
+    }
+
+    @Test
+    void aDeclaredQueueHasItsTopicsAndConfigsAndAnInvalidOneIsRejected() throws Exception {
+        try (MlogCluster kafka =
+                        MlogBroker.with()
+                                .topic("jobs", 3)
+                                .queue("jobs", "workers", Map.of("share.retry.backoff.ms", "10s"))
+                                .startCluster(3);
+                Admin admin = Admin.create(kafka.clientSettings())) {
+            ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "workers");
+            var configs = admin.describeConfigs(List.of(group)).all().get().get(group);
+
+            assertThat(configs.get("share.retry.backoff.ms").value()).isEqualTo("10000");
+            assertThat(configs.get("share.auto.offset.reset").value()).isEqualTo("earliest");
+            assertThat(configs.get("errors.deadletterqueue.topic.name").value())
+                    .isEqualTo("dlq.jobs");
+            assertThat(admin.listTopics().names().get()).contains("jobs", "dlq.jobs");
+        }
+        assertThatThrownBy(() ->
+                        MlogBroker.with()
+                                .queue(
+                                        "jobs",
+                                        "workers",
+                                        Map.of("share.delivery.count.limit", "99"))
+                                .start())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("queue 'jobs' cannot be created");
     }
 }

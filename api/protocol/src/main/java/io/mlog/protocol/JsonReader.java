@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -10,6 +11,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -166,6 +168,30 @@ final class JsonReader {
             return token == JsonToken.VALUE_TRUE;
         }
         throw wrongType("true or false");
+    }
+
+    /**
+     * An object or array as compact JSON, whose numbers keep their digits; null for any other
+     * value.
+     */
+    @Nullable String document() throws IOException {
+        if (!parser.currentToken().isStructStart()) {
+            return null;
+        }
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = Json.FACTORY.createGenerator(text)) {
+            int depth = 0;
+            do {
+                JsonToken token = depth == 0 ? parser.currentToken() : parser.nextToken();
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+                if (token.isNumeric()) {
+                    out.writeNumber(parser.getText());
+                } else {
+                    out.copyCurrentEvent(parser);
+                }
+            } while (depth > 0);
+        }
+        return text.toString();
     }
 
     boolean standsOnObject() {

@@ -279,7 +279,12 @@ final class RecordLineReader {
             if (!isText && !field.equals(name + "Base64")) {
                 return false;
             }
-            set(isText ? text() : in.bytesOrNull());
+            String document = isText && anyTool ? in.document() : null;
+            if (document != null) {
+                set(encoded(document));
+            } else {
+                set(isText ? text() : in.bytesOrNull());
+            }
             return true;
         }
 

@@ -76,6 +76,8 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 DescribeLinks.Request,
                 DescribeHistory.Request,
                 DescribeSecurity.Request,
+                Diagnose.Request,
+                ListClients.Request,
                 CheckAccess.Request,
                 DescribeShareOffsets.Request,
                 DescribeGroup.Request,

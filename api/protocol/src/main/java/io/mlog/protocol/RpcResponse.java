@@ -71,6 +71,8 @@ public sealed interface RpcResponse extends Message
                 DescribeLinks.Response,
                 DescribeHistory.Response,
                 DescribeSecurity.Response,
+                Diagnose.Response,
+                ListClients.Response,
                 CheckAccess.Response,
                 DescribeShareOffsets.Response,
                 DescribeGroup.Response,

@@ -1,8 +1,10 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Elapsed;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
 import io.mlog.model.ReplayGroups;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.Finding;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives each partition in which a group is behind one cause, and tells each cause once. One use.
@@ -75,10 +78,38 @@ final class GroupFindings {
                     .ifPresent(cause ->
                             byCause.computeIfAbsent(cause, unused -> new ArrayList<>()).add(place));
         }
-        return byCause.entrySet().stream()
-                .map(each -> finding(each.getKey(), each.getValue()))
+        Map<TopicPartition, Long> uncommitted = lag.uncommitted();
+        if (!uncommitted.isEmpty()) {
+            byCause.remove(Cause.NOTHING_COMMITTED);
+        }
+        return Stream.concat(
+                        byCause.entrySet().stream()
+                                .map(each -> finding(each.getKey(), each.getValue())),
+                        uncommitted(uncommitted).stream())
                 .sorted(Comparator.comparing(finding -> finding.level().equals(Finding.NOTE)))
                 .toList();
+    }
+
+    private Optional<Finding> uncommitted(Map<TopicPartition, Long> held) {
+        String name = lag.group().group();
+        return held.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Finding.of(
+                                Finding.NOTE,
+                                FindingCause.NOTHING_COMMITTED,
+                                "group",
+                                name,
+                                held.size(),
+                                "%s: no offset has been committed in %s, so the lag leaves out up to %s."
+                                        .formatted(
+                                                name,
+                                                Phrases.partitions(List.copyOf(held.keySet())),
+                                                Plural.of(
+                                                        held.values().stream()
+                                                                .mapToLong(Long::longValue)
+                                                                .sum(),
+                                                        "record"))));
     }
 
     /** Such a group has no consumer, and stays behind until the next replay. */
@@ -146,14 +177,14 @@ final class GroupFindings {
                     case AT_TRANSACTION, LEADER_SILENT, NOTHING_COMMITTED, LINKED_GROUP -> false;
                 };
         String name = lag.group().group();
-        String behind = waitingMs > 0 ? " is %s behind".formatted(Phrases.span(waitingMs)) : "";
+        String behind = waitingMs > 0 ? " is %s behind".formatted(Elapsed.of(waitingMs)) : "";
         return Finding.of(
                 warns && !abandoned ? Finding.WARNING : Finding.NOTE,
                 cause.code,
                 "group",
                 name,
                 felt.size(),
-                "%s%s: %s.".formatted(name, behind, reason(cause, felt, Phrases.span(silentMs))));
+                "%s%s: %s.".formatted(name, behind, reason(cause, felt, Elapsed.of(silentMs))));
     }
 
     private String reason(Cause cause, List<GroupOverview.Place> felt, String silence) {

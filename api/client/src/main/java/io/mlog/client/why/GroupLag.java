@@ -4,6 +4,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,13 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A group's lag in records and in time, and its causes. The lag of a share group is its backlog,
  * and is measured at its start offsets.
  *
  * @param lags the lag of each partition that has a committed offset or a start offset, and whose
- *     leader responded
+ *     leader responded. The {@link #uncommitted} partitions are included with a lag of 0.
  * @param nowMs the time of the query, in ms since the epoch
  * @param share the deliveries of a share group; empty for other groups
  */
@@ -42,8 +44,30 @@ public record GroupLag(
         return lags.values().stream().mapToLong(DescribeLag.Lag::records).sum();
     }
 
-    /** Whether the totals leave out partitions whose lag could not be read. */
+    /**
+     * The number of offsets in each partition of the group's topics that has records but no
+     * committed offset. The totals leave them out, because the consumer decides where it starts.
+     */
+    public Map<TopicPartition, Long> uncommitted() {
+        Map<TopicPartition, Long> held = new TreeMap<>();
+        if (share.isEmpty()) {
+            lags.forEach((partition, lag) ->
+                    held.put(partition, OffsetGap.records(lag.gaps(), lag.start(), lag.end())));
+            group.offsets().forEach(each -> held.remove(each.partition()));
+        }
+        return held;
+    }
+
+    /**
+     * Whether the totals leave out partitions, because they are {@link #uncommitted} or their lag
+     * could not be read.
+     */
     public boolean isPartial() {
+        return hasUnreadLag() || !uncommitted().isEmpty();
+    }
+
+    /** Whether the lag of some partitions could not be read. */
+    public boolean hasUnreadLag() {
         return share.map(progress ->
                         progress.error().isPresent()
                                 || progress.partitions().stream()
@@ -85,10 +109,16 @@ public record GroupLag(
 
     /** The causes of the lag, one finding per cause, most severe first. */
     public List<Finding> findings() {
+        return Diagnosis.findings(Symptoms.without(diagnoses()));
+    }
+
+    /** The findings with their commands, including those that another finding explains. */
+    public List<Diagnosis> diagnoses() {
         return share.map(progress ->
                         ShareCause.of(this, progress).stream()
-                                .map(cause -> cause.finding(group.group()))
+                                .map(cause -> cause.diagnosis(group.group()))
                                 .toList())
-                .orElseGet(() -> new GroupFindings(this).all());
+                .orElseGet(
+                        () -> new GroupFindings(this).all().stream().map(Diagnosis::of).toList());
     }
 }

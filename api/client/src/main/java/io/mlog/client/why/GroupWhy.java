@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Elapsed;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
@@ -128,7 +129,9 @@ final class GroupWhy {
                             .formatted(
                                     Plural.of(behind, "record"), Plural.of(unknown, "partition")));
         } else if (behind > 0) {
-            say("The total lag is %s.".formatted(Plural.of(behind, "record")));
+            say(
+                    "The total lag is %s in the partitions with a committed offset."
+                            .formatted(Plural.of(behind, "record")));
         }
         standstills();
         places.stream()
@@ -197,7 +200,7 @@ final class GroupWhy {
                             .formatted(
                                     who,
                                     Plural.of(behind, "record"),
-                                    Phrases.span(nowMs - lastMs.get())));
+                                    Elapsed.of(nowMs - lastMs.get())));
         } else if (behind > 0) {
             say("%s has a lag of %s.".formatted(who, Plural.of(behind, "record")));
         }
@@ -217,7 +220,7 @@ final class GroupWhy {
         return group.events().stream()
                 .skip(Math.max(0, group.events().size() - MAX_EVENTS))
                 .map(event ->
-                        "%s ago: %s".formatted(Phrases.span(nowMs - event.atMs()), event.what()))
+                        "%s ago: %s".formatted(Elapsed.of(nowMs - event.atMs()), event.what()))
                 .toList();
     }
 

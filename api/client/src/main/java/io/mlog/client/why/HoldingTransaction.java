@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Elapsed;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.TransactionStatus;
@@ -41,7 +42,7 @@ public record HoldingTransaction(
                         partition,
                         open.firstOffset(),
                         Phrases.time(open.sinceMs()),
-                        Phrases.span(nowMs - open.sinceMs()),
+                        Elapsed.of(nowMs - open.sinceMs()),
                         status.map(known -> end(known, nowMs)).orElseGet(this::unknownEnd));
     }
 
@@ -60,7 +61,7 @@ public record HoldingTransaction(
                 .formatted(
                         Phrases.time(atMs),
                         atMs >= nowMs
-                                ? "in " + Phrases.span(atMs - nowMs)
+                                ? "in " + Elapsed.of(atMs - nowMs)
                                 : "overdue: see mlog why topic __transaction_state",
                         id);
     }

@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Elapsed;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
@@ -268,7 +269,7 @@ final class PartitionWhy {
                                 ", is %s behind and was last caught up %s ago"
                                         .formatted(
                                                 Plural.of(follower.lag(), "record"),
-                                                Phrases.span(follower.sinceCurrentMs())))
+                                                Elapsed.of(follower.sinceCurrentMs())))
                         .orElse("");
         return state.equals("up")
                 ? "the broker is up" + lag + "; it will rejoin the ISR when it has caught up"
@@ -370,7 +371,7 @@ final class PartitionWhy {
                         .formatted(
                                 follower.nodeId(),
                                 Plural.of(follower.lag(), "record"),
-                                Phrases.span(follower.sinceCurrentMs()),
+                                Elapsed.of(follower.sinceCurrentMs()),
                                 state(follower.nodeId()),
                                 "If it does not catch up, it will be removed from the ISR and the other replicas will continue without it."));
     }
@@ -381,7 +382,7 @@ final class PartitionWhy {
                         .formatted(
                                 Plural.of(refusals.count(), "request"),
                                 refusals.code(),
-                                Phrases.span(nowMs - refusals.lastMs()),
+                                Elapsed.of(nowMs - refusals.lastMs()),
                                 refusals.message()));
     }
 

@@ -4,28 +4,13 @@ import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Writes numbers, times and lists as text. */
 final class Phrases {
     private static final long SECOND_MS = 1000;
-    private static final long MINUTE_MS = 60 * SECOND_MS;
-    private static final long HOUR_MS = 60 * MINUTE_MS;
 
     private Phrases() {}
-
-    /** A span of time such as {@code 400 ms}, {@code 4.2 s}, {@code 3 min}, {@code 5 h}. */
-    static String span(long ms) {
-        long positive = Math.max(0, ms);
-        if (positive < SECOND_MS) {
-            return positive + " ms";
-        }
-        if (positive < MINUTE_MS) {
-            return String.format(Locale.ROOT, "%.1f s", positive / 1000.0);
-        }
-        return positive < HOUR_MS ? positive / MINUTE_MS + " min" : positive / HOUR_MS + " h";
-    }
 
     /** Such as {@code a}, {@code a and b}, {@code a, b and c}. */
     static String list(List<String> names) {

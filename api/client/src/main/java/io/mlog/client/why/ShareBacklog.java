@@ -1,8 +1,10 @@
 package io.mlog.client.why;
 
 import io.mlog.client.why.ShareProgress.Partition;
+import io.mlog.model.Elapsed;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeGroup;
@@ -200,7 +202,7 @@ final class ShareBacklog {
                 "%s, and the oldest was written %s ago"
                         .formatted(
                                 backlog(late),
-                                Phrases.span(waitingMs(late) + share.deliveryDelayMs())),
+                                Elapsed.of(waitingMs(late) + share.deliveryDelayMs())),
                 List.of(
                         oldest.map(each ->
                                         "The group is still working on %s: %s."
@@ -244,7 +246,7 @@ final class ShareBacklog {
         if (waiting.isEmpty()) {
             return;
         }
-        String earliest =
+        Remedy earliest =
                 ShareCommands.configure(group.group(), "share.auto.offset.reset=earliest");
         add(
                 Finding.NOTE,
@@ -326,6 +328,6 @@ final class ShareBacklog {
             List<TopicPartition> partitions,
             String reason,
             List<String> details) {
-        causes.add(new ShareCause(level, code, partitions.size(), reason, details));
+        causes.add(new ShareCause(level, code, partitions.size(), reason, details, List.of()));
     }
 }

@@ -1,6 +1,8 @@
 package io.mlog.client.why;
 
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.Comparator;
 import java.util.List;
@@ -11,9 +13,15 @@ import java.util.stream.Stream;
  *
  * @param reason a clause that does not start with a name and has no full stop
  * @param details further sentences, such as the remedy
+ * @param remedies the commands of those sentences, unless they need a decision
  */
 record ShareCause(
-        String level, FindingCause code, int partitions, String reason, List<String> details) {
+        String level,
+        FindingCause code,
+        int partitions,
+        String reason,
+        List<String> details,
+        List<Remedy> remedies) {
     private static final List<String> LEVELS =
             List.of(Finding.PROBLEM, Finding.WARNING, Finding.NOTE);
 
@@ -26,15 +34,17 @@ record ShareCause(
                 .toList();
     }
 
-    Finding finding(String group) {
+    Diagnosis diagnosis(String group) {
         // Records are being lost, so the overview shows the command too.
         String remedy = code == FindingCause.DEAD_LETTER_TOPIC ? " " + details.get(0) : "";
-        return Finding.of(
-                level,
-                code,
-                "group",
-                group,
-                partitions,
-                "%s: %s.%s".formatted(group, reason, remedy));
+        return new Diagnosis(
+                Finding.of(
+                        level,
+                        code,
+                        "group",
+                        group,
+                        partitions,
+                        "%s: %s.%s".formatted(group, reason, remedy)),
+                remedies);
     }
 }

@@ -1,59 +1,70 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
+import java.util.List;
 
-/** The commands that the explanation of a share group suggests, quoted for a POSIX shell. */
+/** The commands that the explanation of a share group suggests. */
 final class ShareCommands {
-    private static final String ENABLE = "--config errors.deadletterqueue.group.enable=true";
     static final String WAIT = "errors.deadletterqueue.wait.enable=true";
+    private static final String ENABLE = "errors.deadletterqueue.group.enable=true";
     private static final int MAX_TOPIC_LENGTH = 249;
 
     private ShareCommands() {}
 
     /** Share groups read uncommitted records by default, so the command does too. */
-    static String print(TopicPartition partition, long offset) {
-        return "mlog consume %s --partition %s --offset %s --max 1 --uncommitted"
-                .formatted(topic(partition.topic()), partition.partition(), offset);
+    static Remedy print(TopicPartition partition, long offset) {
+        return Remedy.of("consume")
+                .topic(partition.topic())
+                .with(
+                        "--partition",
+                        Integer.toString(partition.partition()),
+                        "--offset",
+                        Long.toString(offset),
+                        "--max",
+                        "1",
+                        "--uncommitted");
     }
 
-    static String createDeadLetterTopic(String name) {
-        return "mlog topic create %s %s".formatted(topic(name), ENABLE);
+    /** The topic gets no retention limit, which would delete pending dead letters. */
+    static Remedy createDeadLetterTopic(String name) {
+        return Remedy.of("topic create")
+                .topic(name)
+                .with(
+                        "--config",
+                        ENABLE,
+                        "--config",
+                        "retention.ms=-1",
+                        "--config",
+                        "retention.bytes=-1");
     }
 
-    static String enableDeadLetterTopic(String name) {
-        return "mlog topic alter %s %s".formatted(topic(name), ENABLE);
+    static Remedy enableDeadLetterTopic(String name) {
+        return Remedy.of("topic alter").topic(name).with("--config", ENABLE);
     }
 
     /** Creates a dead-letter topic that is named after the group, and configures the group. */
-    static String addDeadLetterTopic(String group) {
+    static List<Remedy> addDeadLetterTopic(String group) {
         String name = "dlq." + group.replaceAll("[^A-Za-z0-9._-]", "_");
         name = name.substring(0, Math.min(name.length(), MAX_TOPIC_LENGTH));
-        return createDeadLetterTopic(name)
-                + " && "
-                + configure(group, "errors.deadletterqueue.topic.name=" + name)
-                + " --set errors.deadletterqueue.copy.record.enable=true --set "
-                + WAIT;
+        return List.of(
+                createDeadLetterTopic(name),
+                configure(group, "errors.deadletterqueue.topic.name=" + name)
+                        .with(
+                                "--set",
+                                "errors.deadletterqueue.copy.record.enable=true",
+                                "--set",
+                                WAIT));
     }
 
-    static String configure(String group, String setting) {
-        return "mlog config %s --set %s".formatted(option("--group", group), setting);
+    static Remedy configure(String group, String setting) {
+        return Remedy.of("config").option("--group", group).with("--set", setting);
     }
 
-    static String rewind(String group, String topic) {
-        return "mlog group seek %s %s --start"
-                .formatted(option("--group", group), option("--topic", topic));
-    }
-
-    private static String topic(String name) {
-        return looksLikeOption(name) ? option("--topic", name) : Phrases.shellWord(name);
-    }
-
-    private static String option(String flag, String value) {
-        return flag + (looksLikeOption(value) ? "=" : " ") + Phrases.shellWord(value);
-    }
-
-    /** A word that starts with {@code @} names a file of arguments. */
-    private static boolean looksLikeOption(String word) {
-        return word.startsWith("-") || word.startsWith("@");
+    static Remedy rewind(String group, String topic) {
+        return Remedy.of("group seek")
+                .option("--group", group)
+                .option("--topic", topic)
+                .with("--start");
     }
 }

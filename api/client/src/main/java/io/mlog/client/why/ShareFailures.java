@@ -2,6 +2,7 @@ package io.mlog.client.why;
 
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeGroup;
@@ -44,24 +45,31 @@ final class ShareFailures {
             case MISSING ->
                     unusable(
                             "does not exist",
-                            "To create it, run: " + ShareCommands.createDeadLetterTopic(topic));
+                            "To create it",
+                            ShareCommands.createDeadLetterTopic(topic));
             case NOT_ENABLED ->
                     unusable(
                             "does not have the config errors.deadletterqueue.group.enable=true",
-                            "To set it, run: " + ShareCommands.enableDeadLetterTopic(topic));
+                            "To set it",
+                            ShareCommands.enableDeadLetterTopic(topic));
             case WRONG_PREFIX ->
                     unusable(
                             "does not have the name prefix that the broker setting dead-letter-topic-prefix requires",
-                            "To use another topic, run: "
-                                    + ShareCommands.configure(
-                                            group.group(),
-                                            "errors.deadletterqueue.topic.name=TOPIC"));
+                            "To use another topic",
+                            ShareCommands.configure(
+                                    group.group(), "errors.deadletterqueue.topic.name=TOPIC"));
             case NONE, READY, UNKNOWN -> {}
         }
     }
 
-    private void unusable(String fault, String remedy) {
-        List<TopicPartition> losing = share.where(each -> each.discarded() > 0);
+    private void unusable(String fault, String purpose, Remedy repair) {
+        List<TopicPartition> losing =
+                share.where(each -> each.discarded() > 0 || each.awaitingDeadLetter() > 0);
+        List<Remedy> steps =
+                waits()
+                        ? List.of(repair)
+                        : List.of(
+                                repair, ShareCommands.configure(group.group(), ShareCommands.WAIT));
         add(
                 losing.isEmpty() ? Finding.WARNING : Finding.PROBLEM,
                 FindingCause.DEAD_LETTER_TOPIC,
@@ -71,13 +79,9 @@ final class ShareFailures {
                                 share.deadLetterTopic().orElse(""),
                                 fault,
                                 waits() ? "wait, and will stop their partitions" : "are discarded"),
-                List.of(
-                        waits()
-                                ? remedy
-                                : remedy
-                                        + " && "
-                                        + ShareCommands.configure(
-                                                group.group(), ShareCommands.WAIT)));
+                List.of(purpose + ", run: " + Remedy.line(steps)),
+                // The operator has to choose the other topic's name.
+                share.deadLetters() == ShareProgress.DeadLetters.WRONG_PREFIX ? List.of() : steps);
     }
 
     private boolean waits() {
@@ -106,7 +110,8 @@ final class ShareFailures {
                                     reports.stream().skip(1).map(Phrases::sentence),
                                     Phrases.morePartitions(
                                             affected.size() - reports.size(), "a problem"))
-                            .toList());
+                            .toList(),
+                    List.of());
         }
     }
 
@@ -133,7 +138,8 @@ final class ShareFailures {
                 FindingCause.RECORD_FAILING,
                 failing.stream().map(UnfinishedRecord::partition).distinct().toList(),
                 failure(worst),
-                details);
+                details,
+                List.of(ShareCommands.print(worst.partition(), worst.record().offset())));
     }
 
     private String failure(UnfinishedRecord record) {
@@ -164,23 +170,23 @@ final class ShareFailures {
     }
 
     private String keepAdvice() {
-        return "To keep such records, run: " + ShareCommands.addDeadLetterTopic(group.group());
+        return "To keep such records, run: "
+                + Remedy.line(ShareCommands.addDeadLetterTopic(group.group()));
     }
 
     private void noBackoff() {
         long count = share.total(Deliveries::exhaustedQuickly);
         if (count > 0 && share.millis("share.retry.backoff.ms") == 0) {
             List<TopicPartition> affected = share.where(each -> each.exhaustedQuickly() > 0);
+            Remedy backoff = ShareCommands.configure(group.group(), "share.retry.backoff.ms=10s");
             add(
                     Finding.NOTE,
                     FindingCause.NO_RETRY_BACKOFF,
                     affected,
                     "%s in %s reached the delivery limit within seconds, because the group has no retry backoff"
                             .formatted(Plural.of(count, "record"), Phrases.partitions(affected)),
-                    List.of(
-                            "To let records outlast an outage, run: "
-                                    + ShareCommands.configure(
-                                            group.group(), "share.retry.backoff.ms=10s")));
+                    List.of("To let records outlast an outage, run: " + backoff),
+                    List.of(backoff));
         }
     }
 
@@ -199,6 +205,9 @@ final class ShareFailures {
                                     Phrases.partitions(affected)),
                     share.deadLetters() == ShareProgress.DeadLetters.NONE
                             ? List.of(keepAdvice())
+                            : List.of(),
+                    share.deadLetters() == ShareProgress.DeadLetters.NONE
+                            ? ShareCommands.addDeadLetterTopic(group.group())
                             : List.of());
         }
     }
@@ -208,7 +217,8 @@ final class ShareFailures {
             FindingCause code,
             List<TopicPartition> partitions,
             String reason,
-            List<String> details) {
-        causes.add(new ShareCause(level, code, partitions.size(), reason, details));
+            List<String> details,
+            List<Remedy> remedies) {
+        causes.add(new ShareCause(level, code, partitions.size(), reason, details, remedies));
     }
 }

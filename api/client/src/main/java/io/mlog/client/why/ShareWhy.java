@@ -3,11 +3,13 @@ package io.mlog.client.why;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Explains the state of a share group: its totals, what is wrong, and its latest events. */
 final class ShareWhy {
@@ -42,8 +44,16 @@ final class ShareWhy {
             lines.add(
                     "The group has no partitions: no member has subscribed to a topic that exists and that you may describe.");
         }
-        List<ShareCause> causes = ShareCause.of(lag, share);
-        reported.forEach(each -> lines.add(each.sentence()));
+        List<ShareCause> causes = new ArrayList<>(ShareCause.of(lag, share));
+        List<Finding> distinct =
+                Diagnosis.findings(
+                        Symptoms.without(
+                                Stream.concat(
+                                                reported.stream().map(Diagnosis::of),
+                                                lag.diagnoses().stream())
+                                        .toList()));
+        causes.removeIf(cause -> !distinct.contains(cause.diagnosis(group.group()).finding()));
+        reported.stream().filter(distinct::contains).forEach(each -> lines.add(each.sentence()));
         if (causes.isEmpty() && reported.isEmpty() && !share.partitions().isEmpty()) {
             lines.add("Nothing is wrong.");
         }
@@ -58,7 +68,7 @@ final class ShareWhy {
 
     private static String totals(ShareProgress share) {
         long deadLettered = share.total(Deliveries::deadLettered);
-        return "%s is %s, with %s in flight and %s awaiting redelivery. The leaders have counted %s and %s."
+        return "%s is %s, with %s in flight and %s awaiting redelivery. The leaders have recently counted %s and %s."
                 .formatted(
                         share.isComplete() ? "The backlog" : "The known backlog",
                         Plural.of(share.total(Deliveries::backlog), "record"),

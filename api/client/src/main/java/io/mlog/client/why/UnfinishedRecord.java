@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Elapsed;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeDeliveries.Unfinished;
@@ -41,7 +42,7 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
         String delivery = "delivery %s of %s".formatted(count(), deliveries.deliveryLimit());
         if (record.retryInMs() > 0) {
             return "%s has failed, and the retry is due in %s"
-                    .formatted(delivery, Phrases.span(record.retryInMs()));
+                    .formatted(delivery, Elapsed.of(record.retryInMs()));
         }
         return record.memberId()
                 .map(id ->
@@ -49,7 +50,7 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
                                 .formatted(
                                         delivery,
                                         holder(id, group),
-                                        Phrases.span(record.lockRemainingMs())))
+                                        Elapsed.of(record.lockRemainingMs())))
                 .orElse(delivery + " has ended, and no member holds the record now");
     }
 

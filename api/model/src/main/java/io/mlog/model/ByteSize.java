@@ -1,9 +1,13 @@
-package io.mlog.services.text;
+package io.mlog.model;
 
 import java.util.List;
 import java.util.Locale;
 
-/** A number of bytes as people read it, in decimal units as in the console. */
+/**
+ * The format of a measured size in commands and findings. The console has the same format.
+ *
+ * <p>For mlog's own modules; not part of the stable API.
+ */
 public final class ByteSize {
     private static final List<String> UNITS = List.of("B", "KB", "MB", "GB", "TB");
 
