@@ -19,6 +19,18 @@ groups:
           summary: "The cluster reports {{ $labels.cause }}"
           description: "Run 'mlog why cluster' for the details and the remedy."
           runbook: "docs/operations/runbook.md#{{ $labels.cause | toLower }}"
+      - alert: MlogDeadLettersPending
+        expr: |
+          max without (
+            instance, pod, node, kubernetes_pod_name, kubernetes_node, statefulset_kubernetes_io_pod_name,
+            apps_kubernetes_io_pod_index, controller_revision_hash, app_kubernetes_io_version, topology_kubernetes_io_zone
+          ) (mlog_share_pending_dead_letters) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Jobs of the share group {{ $labels.group }} have failed"
+          description: "Run 'mlog queue list', fix the workers, and replay or skip the dead letters."
+          runbook: "docs/operations/runbook.md#dead_letters_pending"
       - alert: MlogProblem
         expr: mlog_problem == 1
         for: 1m

@@ -139,6 +139,10 @@ spec:
             - name: MLOG_{{ $setting | upper | replace "-" "_" }}
               value: {{ toString $value | quote }}
             {{- end }}
+            {{- if not (hasKey $settings "machine") }}
+            - name: MLOG_MACHINE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            {{- end }}
             {{- if and .Values.zonesAsRacks (not (hasKey $settings "rack")) }}
             - name: MLOG_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}

@@ -28,6 +28,7 @@ import io.mlog.rpc.DiagnosticsService;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.NotReadyRpc;
 import io.mlog.services.BufferMemory;
+import io.mlog.services.ConfigService;
 import io.mlog.services.Frontends;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.SecurityService;
@@ -403,6 +404,11 @@ public final class BrokerServer implements AutoCloseable {
     /** The topics, for a program around this broker. */
     public TopicService topics() {
         return siteServices().topics();
+    }
+
+    /** The configs of groups and brokers, for a program around this broker. */
+    public ConfigService configs() {
+        return Objects.requireNonNull(running.get()).services().configs();
     }
 
     /** The users, ACLs and quotas, for a program around this broker. */

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.clients.ClientFindings;
 import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;
@@ -357,6 +358,7 @@ final class BrokerStart {
         features.add(new Undeletions(broker, features.service(KeptFiles.class)));
         features.add(new MisspelledPrincipals(given.security()));
         features.add(new ProviderFindings(given.security()));
+        features.add(new ClientFindings(given.security().clients()));
         features.add(new History(broker, given.requests(), groups));
     }
 

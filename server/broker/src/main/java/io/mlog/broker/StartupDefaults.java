@@ -13,10 +13,10 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.Retry;
-import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,22 +105,24 @@ final class StartupDefaults implements Feature {
     @Override
     public void entered(Phase phase) {
         if (phase == Phase.SERVING) {
-            withoutEffect().forEach(LOG::warn);
+            withoutEffect(_ -> {}).forEach(LOG::warn);
         }
     }
 
     @Override
     public void report(FindingReport report) {
-        List<String> sentences = withoutEffect();
+        List<Remedy> remedies = new ArrayList<>();
+        List<String> sentences = withoutEffect(remedies::add);
         if (!sentences.isEmpty()) {
             report.cluster(
                     FindingReport.Level.WARNING,
                     FindingCause.SETTING_IGNORED,
-                    String.join(" ", sentences));
+                    String.join(" ", sentences),
+                    remedies.toArray(Remedy[]::new));
         }
     }
 
-    private List<String> withoutEffect() {
+    private List<String> withoutEffect(Consumer<Remedy> remedies) {
         String node = broker.config().node().nodeId();
         List<String> sentences = new ArrayList<>();
         if (waitsForUpgrade && !values.isEmpty()) {
@@ -131,7 +134,7 @@ final class StartupDefaults implements Feature {
                                     MetadataLevel.CLUSTER_DEFAULTS));
         }
         StringJoiner names = new StringJoiner(", ");
-        StringBuilder flags = new StringBuilder();
+        Remedy apply = Remedy.of("config");
         SettingValues now = live.now().settings();
         for (NewVariable variable : now.newVariables()) {
             Setting<?> setting = variable.setting();
@@ -140,13 +143,12 @@ final class StartupDefaults implements Feature {
                 if (now.sourceOf(setting) != SettingValues.Source.ALL_BROKERS
                         && !now.textOf(setting).equals(Optional.of(value))) {
                     names.add(variable.name());
-                    flags.append(
-                            " --set %s=%s"
-                                    .formatted(
-                                            setting.name(),
-                                            ShellWord.of(
-                                                    ClusterDefaults.asTyped(
-                                                            setting.name(), value))));
+                    apply =
+                            apply.with(
+                                    "--set",
+                                    setting.name()
+                                            + "="
+                                            + ClusterDefaults.asTyped(setting.name(), value));
                 }
             } catch (ConfigRefusedException invalid) {
                 sentences.add(
@@ -154,14 +156,15 @@ final class StartupDefaults implements Feature {
                                 .formatted(node, invalid.getMessage()));
             }
         }
-        if (!flags.isEmpty()) {
+        if (names.length() > 0) {
+            remedies.accept(apply);
             sentences.add(
-                    "%s ignores %s, as did the release that created the cluster. Such a value can change which records are kept. To apply the values, %srun mlog config%s."
+                    "%s ignores %s, as did the release that created the cluster. Such a value can change which records are kept. To apply the values, %srun %s."
                             .formatted(
                                     node,
                                     names,
                                     waitsForUpgrade ? "finish the upgrade, and then " : "",
-                                    flags));
+                                    apply));
         }
         return sentences;
     }

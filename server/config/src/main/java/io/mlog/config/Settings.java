@@ -128,6 +128,15 @@ public final class Settings {
                             "NAME"),
                     Optional.empty(),
                     "Rack of this broker. The replicas of a partition are spread across racks, and consumers with the same client.rack can fetch from this broker.");
+    public static final Setting<String> MACHINE =
+            new Setting<>(
+                    "machine",
+                    new ValueKind.Name(
+                            Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}"),
+                            "1 to 253 letters, digits, '.', '_' or '-', beginning with a letter or digit",
+                            "NAME"),
+                    Optional.empty(),
+                    "Name of the machine or Kubernetes node on which this broker runs. mlog why reports brokers that share a machine.");
     public static final Setting<String> CLUSTER_NAME =
             new Setting<>(
                             ConfigOwner.CLUSTER_NAME,
@@ -558,6 +567,7 @@ public final class Settings {
                     BOOTSTRAP_EXPECT,
                     PEER,
                     RACK,
+                    MACHINE,
                     CLUSTER_NAME,
                     CLUSTER_KEY,
                     FLUSH,

@@ -12,7 +12,6 @@ import io.mlog.services.ConfigEntry.Fallback;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Describes a topic's configs, each with its source and the values that it overrides. */
@@ -39,7 +38,7 @@ public final class TopicConfigEntries {
                             KAFKA_NAMES.getOrDefault(
                                     ClusterDefaults.settingOf(config.name()), config.name())));
         }
-        new TreeMap<>(topic.configs())
+        topic.visibleConfigs()
                 .forEach((name, value) -> {
                     if (TopicConfigs.find(name).isEmpty()) {
                         entries.add(foreign(name, value));
@@ -72,6 +71,16 @@ public final class TopicConfigEntries {
         ResolvedConfig builtIn =
                 TopicConfigs.resolve(config, Map.of(), Map.of(), topic.replicationFactor());
         values.add(new Fallback(builtIn.value(), ConfigEntry.Source.DEFAULT));
+        // Tools would try forever to remove an inherited value that is reported as the topic's own.
+        if (config.name().equals(TopicConfigs.CLEANUP_POLICY)
+                && own != null
+                && own.equals(topic.configs().get(TopicConfigs.INHERITED_POLICY))) {
+            values.remove(0);
+            if (!own.equals(values.getFirst().value())) {
+                // The default has changed since, which does not affect this topic.
+                values.add(0, new Fallback(own, ConfigEntry.Source.ALL_BROKERS));
+            }
+        }
         return values;
     }
 

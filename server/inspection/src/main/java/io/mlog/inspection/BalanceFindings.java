@@ -4,11 +4,12 @@ import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.Blocker;
 import io.mlog.core.metadata.balance.Move;
 import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.model.ByteSize;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.services.FindingReport.Entry;
 import io.mlog.services.FindingReport.Level;
-import io.mlog.services.text.ByteSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -60,7 +61,8 @@ public final class BalanceFindings {
                                                     : "would move",
                                             Plural.of(moves, "partition"),
                                             ByteSize.of(status.remainingBytes()),
-                                            reasons)));
+                                            reasons),
+                            Remedy.of("cluster balance")));
         }
         // An offline broker has a finding of its own.
         blockers(status, clusterId).stream()

@@ -2,8 +2,10 @@ package io.mlog.inspection;
 
 import io.mlog.model.FindingCause;
 import io.mlog.model.Operation;
+import io.mlog.model.Remedy;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
@@ -21,7 +23,7 @@ final class FeatureFindings implements FindingReport {
     private final String clusterId;
     private final String nodeId;
     private final boolean ofCluster;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Diagnosis> findings = new ArrayList<>();
 
     FeatureFindings(Caller caller, ListFindings.Request request, String clusterId, String nodeId) {
         this.caller = caller;
@@ -37,7 +39,7 @@ final class FeatureFindings implements FindingReport {
                                 ResourceType.CLUSTER_NAME);
     }
 
-    List<Finding> all() {
+    List<Diagnosis> all() {
         return findings;
     }
 
@@ -59,7 +61,7 @@ final class FeatureFindings implements FindingReport {
 
     @Override
     public void add(Entry entry) {
-        findings.add(toFinding(entry));
+        findings.add(new Diagnosis(toFinding(entry), entry.remedies()));
     }
 
     static Finding toFinding(Entry entry) {
@@ -73,31 +75,37 @@ final class FeatureFindings implements FindingReport {
     }
 
     @Override
-    public void cluster(Level level, FindingCause cause, String sentence) {
+    public void cluster(Level level, FindingCause cause, String sentence, Remedy... remedies) {
         if (ofCluster) {
-            findings.add(Finding.of(name(level), cause, "cluster", clusterId, 0, sentence));
+            add(new Entry(level, cause, "cluster", clusterId, 0, sentence, remedies));
         }
     }
 
     @Override
-    public void broker(Level level, FindingCause cause, String sentence) {
+    public void broker(Level level, FindingCause cause, String sentence, Remedy... remedies) {
         if (ofCluster) {
-            findings.add(Finding.of(name(level), cause, "broker", nodeId, 0, sentence));
+            add(new Entry(level, cause, "broker", nodeId, 0, sentence, remedies));
         }
     }
 
     @Override
     public void topic(
-            Level level, FindingCause cause, String topic, int partitions, String sentence) {
+            Level level,
+            FindingCause cause,
+            String topic,
+            int partitions,
+            String sentence,
+            Remedy... remedies) {
         if (covers(topic)) {
-            findings.add(Finding.of(name(level), cause, "topic", topic, partitions, sentence));
+            add(new Entry(level, cause, "topic", topic, partitions, sentence, remedies));
         }
     }
 
     @Override
-    public void group(Level level, FindingCause cause, String group, String sentence) {
+    public void group(
+            Level level, FindingCause cause, String group, String sentence, Remedy... remedies) {
         if (onlyTopic.isEmpty() && caller.seesGroup(group)) {
-            findings.add(Finding.of(name(level), cause, "group", group, 0, sentence));
+            add(new Entry(level, cause, "group", group, 0, sentence, remedies));
         }
     }
 

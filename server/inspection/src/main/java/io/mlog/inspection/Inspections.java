@@ -11,8 +11,10 @@ import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.Diagnose;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.Search;
@@ -203,6 +205,23 @@ public final class Inspections {
     public CompletableFuture<ListFindings.Response> findings(
             ListFindings.Request request, Caller caller) {
         return on(sums, () -> new NodeFindings(services, request, clock.millis()).run(caller));
+    }
+
+    /** Lists the problems with their commands. */
+    public CompletableFuture<Diagnose.Response> diagnose(Diagnose.Request request, Caller caller) {
+        var scope = new ListFindings.Request(request.topic(), request.partition(), false);
+        return on(
+                sums,
+                () ->
+                        new Diagnose.Response(
+                                new NodeFindings(services, scope, clock.millis())
+                                        .diagnose(caller)));
+    }
+
+    /** Lists the clients of this broker. */
+    public CompletableFuture<ListClients.Response> clients(
+            ListClients.Request request, Caller caller) {
+        return on(sums, () -> ClientLookup.run(services.security().clients(), request, caller));
     }
 
     /** Adds up the size of each topic that the caller may see. */

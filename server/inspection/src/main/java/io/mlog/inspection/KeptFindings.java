@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicId;
 import io.mlog.services.Caller;
 import io.mlog.services.FindingReport;
@@ -47,10 +48,15 @@ final class KeptFindings {
     }
 
     /** The advice about the newest entry, whether or not it has records yet. */
-    Optional<String> newest() {
+    Optional<FindingReport.Entry> newest() {
         return newestFirst.stream()
                 .findFirst()
-                .map(entry -> advice(entry) + others(newestFirst.size() - 1, "older deletion"));
+                .map(entry ->
+                        finding(
+                                "topic",
+                                entry.name(),
+                                entry,
+                                others(newestFirst.size() - 1, "older deletion")));
     }
 
     /**
@@ -70,7 +76,13 @@ final class KeptFindings {
         int unnamed = deleted.size() - named.size();
         for (KeptTopic entry : named) {
             String sentence = advice(entry) + others(unnamed, "more deleted topic");
-            report.topic(Level.ADVICE, FindingCause.DATA_KEPT, entry.name(), 0, sentence);
+            report.topic(
+                    Level.ADVICE,
+                    FindingCause.DATA_KEPT,
+                    entry.name(),
+                    0,
+                    sentence,
+                    undelete(entry));
             unnamed = 0;
         }
         reportRetention(report, withFiles);
@@ -88,16 +100,24 @@ final class KeptFindings {
                 .filter(entry -> local.contains(entry.id()) || hasRemoteRecords(entry))
                 .findFirst()
                 .map(entry ->
-                        advice(entry) + others(shortened.size() - 1, "more shortened retention"))
-                .ifPresent(sentence ->
-                        report.add(
-                                new FindingReport.Entry(
-                                        Level.ADVICE,
-                                        FindingCause.DATA_KEPT,
-                                        "cluster",
-                                        "",
-                                        0,
-                                        sentence)));
+                        finding(
+                                "cluster",
+                                "",
+                                entry,
+                                others(shortened.size() - 1, "more shortened retention")))
+                .ifPresent(report::add);
+    }
+
+    private FindingReport.Entry finding(
+            String kind, String subject, KeptTopic entry, String others) {
+        return new FindingReport.Entry(
+                Level.ADVICE,
+                FindingCause.DATA_KEPT,
+                kind,
+                subject,
+                0,
+                advice(entry) + others,
+                undelete(entry));
     }
 
     private List<KeptTopic> withCause(Class<? extends KeptTopic.Cause> cause) {
@@ -109,12 +129,14 @@ final class KeptFindings {
     }
 
     /** The command has the ID, because the name can belong to several entries. */
+    private static Remedy undelete(KeptTopic entry) {
+        return Remedy.of("topic undelete").topic(entry.name()).with("--id=" + entry.id());
+    }
+
     private String advice(KeptTopic entry) {
         String name = entry.name();
         Instant until = Instant.ofEpochSecond(entry.untilMs(windowMs, nowMs) / 1000);
-        String command =
-                "mlog topic undelete %s%s --id=%s"
-                        .formatted(name.startsWith("-") ? "--topic=" : "", name, entry.id());
+        Remedy command = undelete(entry);
         return switch (entry.cause()) {
             case KeptTopic.Deletion _ ->
                     "A topic named %s was deleted, and is kept until %s. To bring it back, run %s."

@@ -8,6 +8,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.services.Caller;
 import io.mlog.services.FindingReport;
 import io.mlog.services.FindingReport.Level;
@@ -50,12 +51,13 @@ final class LayoutFindings {
         }
         TopicImage first = capped.getFirst();
         int minIsr = first.configuredMinIsr().orElseThrow();
+        Remedy reassign = reassign(first.name(), minIsr + 1);
         report.topic(
                 Level.ADVICE,
                 FindingCause.TOO_FEW_REPLICAS,
                 first.name(),
                 cappedPartitions(first),
-                "The replication factor of %s is lower than its min.insync.replicas of %d, so acks=all waits for fewer replicas.%s To add replicas, %srun mlog topic reassign %1$s --replication-factor %d."
+                "The replication factor of %s is lower than its min.insync.replicas of %d, so acks=all waits for fewer replicas.%s To add replicas, %srun %s."
                         .formatted(
                                 first.name(),
                                 minIsr,
@@ -66,7 +68,8 @@ final class LayoutFindings {
                                                         Plural.of(
                                                                 capped.size() - 1, "other topic")),
                                 image.brokers().size() <= minIsr ? "add brokers, and then " : "",
-                                minIsr + 1));
+                                reassign),
+                reassign);
     }
 
     private static int cappedPartitions(TopicImage topic) {
@@ -111,10 +114,11 @@ final class LayoutFindings {
                         .sorted()
                         .toList();
         if (!topics.isEmpty()) {
+            Remedy reassign = reassign(topics.getFirst(), ADVISED_REPLICAS);
             report.cluster(
                     Level.ADVICE,
                     FindingCause.SINGLE_REPLICA,
-                    "Topic %s%s only one replica, so a disk failure can lose records. To add replicas, run mlog topic reassign %1$s --replication-factor %s."
+                    "Topic %s%s only one replica, so a disk failure can lose records. To add replicas, run %s."
                             .formatted(
                                     topics.getFirst(),
                                     topics.size() == 1
@@ -122,7 +126,14 @@ final class LayoutFindings {
                                             : " and "
                                                     + Plural.of(topics.size() - 1, "other topic")
                                                     + " have",
-                                    ADVISED_REPLICAS));
+                                    reassign),
+                    reassign);
         }
+    }
+
+    private static Remedy reassign(String topic, int replicas) {
+        return Remedy.of("topic reassign")
+                .topic(topic)
+                .with("--replication-factor", Integer.toString(replicas));
     }
 }

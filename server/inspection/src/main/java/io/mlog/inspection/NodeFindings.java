@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.Elapsed;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
@@ -15,10 +16,10 @@ import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
-import io.mlog.services.FindingReport.Level;
 import io.mlog.services.Health;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.Services;
@@ -53,7 +54,7 @@ public final class NodeFindings {
 
     private final String nodeId;
     private final Map<Integer, Effects> byBroker = new TreeMap<>();
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Diagnosis> findings = new ArrayList<>();
     private final List<PartitionStatus> corruptFollowers = new ArrayList<>();
 
     /** What a broker's state does to the partitions that are asked about. */
@@ -82,6 +83,12 @@ public final class NodeFindings {
     }
 
     ListFindings.Response run(Caller caller) {
+        return new ListFindings.Response(
+                Diagnosis.findings(diagnose(caller)),
+                request.stop() ? StopRisks.of(image, services.broker()) : List.of());
+    }
+
+    List<Diagnosis> diagnose(Caller caller) {
         for (BrokerImage broker : image.brokers().values()) {
             effects(broker.id()).away =
                     !broker.active() || !services.broker().isThere(broker.nodeId());
@@ -96,7 +103,7 @@ public final class NodeFindings {
                 .filter(each -> request.topic().isEmpty() || effects(each.id()).replicas > 0)
                 .forEach(each -> broker(each, caller));
         if (services.broker().raftLeaderNodeId().isEmpty()) {
-            findings.add(
+            add(
                     Finding.of(
                             Finding.PROBLEM,
                             FindingCause.NO_CONTROLLER,
@@ -115,14 +122,13 @@ public final class NodeFindings {
             reportUnchecked(caller, features);
 
         } else if (request.topic().isEmpty()) {
-            findings.add(
+            add(
                     Finding.notChecked(
                             "Only the topics and groups that %s may describe were checked. The other checks require DESCRIBE on the cluster."
                                     .formatted(caller.principal())));
         }
         findings.addAll(features.all());
-        return new ListFindings.Response(
-                findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
+        return findings;
     }
 
     /** The error for a deleted topic says how to bring it back. */
@@ -136,7 +142,8 @@ public final class NodeFindings {
             throw new KeptFindings(services.topics().metadata(), caller, request.topic(), nowMs)
                     .newest()
                     .map(advice ->
-                            new MlogException(failure.code(), failure.reason() + ". " + advice))
+                            new MlogException(
+                                    failure.code(), failure.reason() + ". " + advice.sentence()))
                     .orElse(failure);
         }
     }
@@ -147,10 +154,7 @@ public final class NodeFindings {
             kept.report(report, this::withKeptFiles);
             return;
         }
-        String topic = request.topic().get();
-        kept.newest()
-                .ifPresent(advice ->
-                        report.topic(Level.ADVICE, FindingCause.DATA_KEPT, topic, 0, advice));
+        kept.newest().filter(advice -> report.covers(advice.subject())).ifPresent(report::add);
     }
 
     /** If the files cannot be listed, every entry may have some, and the advice is still true. */
@@ -232,7 +236,7 @@ public final class NodeFindings {
             return;
         }
         PartitionStatus first = corruptFollowers.getFirst();
-        findings.add(
+        add(
                 Finding.of(
                         Finding.WARNING,
                         FindingCause.DAMAGED_LOG,
@@ -297,8 +301,8 @@ public final class NodeFindings {
                     FindingCause.OPEN_TRANSACTION,
                     topic,
                     held,
-                    "A transaction has been open in %s for %d s and is blocking read_committed consumers: run mlog why topic %1$s to identify it."
-                            .formatted(topic.name(), (nowMs - sinceMs) / 1000));
+                    "A transaction has been open in %s for %s and is blocking read_committed consumers: run mlog why topic %1$s to identify it."
+                            .formatted(topic.name(), Elapsed.of(nowMs - sinceMs)));
         }
     }
 
@@ -306,7 +310,7 @@ public final class NodeFindings {
         Effects effects = effects(broker.id());
         String node = broker.nodeId();
         if (effects.away || effects.lacking > 0) {
-            findings.add(
+            add(
                     Finding.of(
                             effects.leaderless + effects.refusing > 0
                                     ? Finding.PROBLEM
@@ -324,7 +328,7 @@ public final class NodeFindings {
             for (Health.Problem problem : services.broker().health().problems()) {
                 if (problem.kind() != Health.Kind.LEADERLESS_PARTITIONS
                         && problem.kind() != Health.Kind.TOO_FEW_IN_SYNC) {
-                    findings.add(
+                    add(
                             Finding.of(
                                     problem.kind() == Health.Kind.MEMORY_LIMIT
                                                     || (problem.kind() == Health.Kind.OTHER_CLUSTER
@@ -370,6 +374,10 @@ public final class NodeFindings {
 
     private void add(
             String level, FindingCause cause, TopicImage topic, int partitions, String sentence) {
-        findings.add(Finding.of(level, cause, "topic", topic.name(), partitions, sentence));
+        add(Finding.of(level, cause, "topic", topic.name(), partitions, sentence));
+    }
+
+    private void add(Finding finding) {
+        findings.add(Diagnosis.of(finding));
     }
 }

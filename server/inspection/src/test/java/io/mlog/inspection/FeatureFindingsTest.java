@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.FindingCause;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
@@ -51,7 +52,7 @@ final class FeatureFindingsTest {
         report.topic(Level.WARNING, FindingCause.BEHIND, "orders", 0, "");
         report.topic(Level.WARNING, FindingCause.BEHIND, "salaries", 0, "");
         report.group(Level.WARNING, FindingCause.BEHIND, "readers", "");
-        return report.all().stream().map(Finding::name).toList();
+        return Diagnosis.findings(report.all()).stream().map(Finding::name).toList();
     }
 
     /** May use only the resources that have this name. */

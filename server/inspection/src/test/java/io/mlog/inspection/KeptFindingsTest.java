@@ -10,9 +10,11 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.TopicId;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
+import io.mlog.services.FindingReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -127,11 +129,19 @@ final class KeptFindingsTest {
         var request = new ListFindings.Request(Optional.empty(), OptionalInt.empty(), false);
         FeatureFindings report = new FeatureFindings(caller, request, "cluster", "node-1");
         new KeptFindings(image(), caller, Optional.empty(), 0).report(report, _ -> withFiles);
-        return report.all();
+        for (Diagnosis each : report.all()) {
+            assertThat(each.remedies())
+                    .singleElement()
+                    .satisfies(remedy ->
+                            assertThat(each.finding().sentence()).contains("run " + remedy + "."));
+        }
+        return Diagnosis.findings(report.all());
     }
 
     private Optional<String> about(String topic) {
-        return new KeptFindings(image(), caller, Optional.of(topic), 0).newest();
+        return new KeptFindings(image(), caller, Optional.of(topic), 0)
+                .newest()
+                .map(FindingReport.Entry::sentence);
     }
 
     private MetadataImage image() {

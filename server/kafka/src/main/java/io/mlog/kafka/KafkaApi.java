@@ -48,6 +48,7 @@ import io.mlog.kafka.transactions.EndTxnHandler;
 import io.mlog.kafka.transactions.InitProducerIdHandler;
 import io.mlog.kafka.transactions.ListTransactionsHandler;
 import io.mlog.kafka.transactions.WriteTxnMarkersHandler;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.services.BrokerService;
@@ -234,6 +235,8 @@ public final class KafkaApi {
                         call.close(why);
                         return;
                     }
+                    call.identify();
+                    call.failed("", ErrorCode.MESSAGE_TOO_LARGE.kafkaCode());
                     call.guard(() -> handler.refuse(request, call, why));
                 });
     }
@@ -264,6 +267,8 @@ public final class KafkaApi {
                         ? Optional.empty()
                         : connection.login().refusal(handler.versions().api());
         if (notServed.isPresent()) {
+            identify(handler, request, call);
+            call.failed("", ErrorCode.SASL_AUTHENTICATION_FAILED.kafkaCode());
             call.close(notServed.get());
         } else if (handler.versions().contains(version)) {
             step.run(handler, request, call);
@@ -335,12 +340,17 @@ public final class KafkaApi {
                             limits.maxElements(),
                             handler.maxOfFirstArray());
             readHeader(handler, reader, call);
+            // Until then, the principal and the library are not known.
+            if (!isBeforeLogin(handler.versions().key())) {
+                call.identify();
+            }
             reader.beginBody();
             body = request.duplicate();
             parsed = handler.parse(reader, call.version());
         } catch (MlogException e) {
             ByteBuffer unread = body;
             String why = "request of " + sizeBytes + " bytes rejected: " + e.reason();
+            call.failed("", e.code().kafkaCode());
             call.guard(() -> handler.refuse(unread, call, why));
             return;
         } catch (RuntimeException e) {
@@ -348,6 +358,16 @@ public final class KafkaApi {
             return;
         }
         call.guard(() -> handler.answer(parsed, call));
+    }
+
+    /** For a request that is rejected without being parsed. */
+    private static void identify(ApiHandler<?> handler, ByteBuffer request, Call call) {
+        try {
+            readHeader(handler, new ByteBufferAccessor(request.duplicate()), call);
+        } catch (RuntimeException malformed) {
+            // The client is listed without its ID.
+        }
+        call.identify();
     }
 
     private static void readHeader(ApiHandler<?> handler, Readable from, Call call) {

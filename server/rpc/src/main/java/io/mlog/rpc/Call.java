@@ -39,7 +39,7 @@ final class Call {
     private static final Logger LOG = LoggerFactory.getLogger(Call.class);
 
     /** The client id of JSON clients in groups and quotas: their requests carry no name. */
-    private static final String CLIENT_ID = "json-rpc";
+    static final String CLIENT_ID = "json-rpc";
 
     private final OptionalLong id;
     private final JsonExchange exchange;
@@ -47,6 +47,7 @@ final class Call {
     private final long startedNanos;
     private final boolean silent;
     private final @Nullable WaitingAccess access;
+    private final @Nullable RecordTraffic traffic;
 
     private Call(
             OptionalLong id,
@@ -54,7 +55,9 @@ final class Call {
             RequestStats stats,
             long startedNanos,
             boolean silent,
-            @Nullable WaitingAccess access) {
+            @Nullable WaitingAccess access,
+            @Nullable RecordTraffic traffic) {
+        this.traffic = traffic;
         this.id = id;
         this.exchange = exchange;
         this.stats = stats;
@@ -66,6 +69,7 @@ final class Call {
     /** The call of a request. */
     static Call of(
             RequestCodec.Accepted request,
+            int sizeBytes,
             JsonExchange exchange,
             RpcStats stats,
             long startedNanos) {
@@ -75,7 +79,8 @@ final class Call {
                 stats.of(request.request().type()),
                 startedNanos,
                 wantsNoResponse(request.request()),
-                WaitingAccess.of(request.request(), exchange.login()));
+                WaitingAccess.of(request.request(), exchange.login()),
+                RecordTraffic.of(request.request(), sizeBytes, exchange.activity()));
     }
 
     /** Answers a payload that is not a valid request. */
@@ -84,7 +89,7 @@ final class Call {
             JsonExchange exchange,
             RpcStats stats,
             long startedNanos) {
-        new Call(refused.id(), exchange, stats.ofUnreadable(), startedNanos, false, null)
+        new Call(refused.id(), exchange, stats.ofUnreadable(), startedNanos, false, null, null)
                 .answer(refused.error());
     }
 
@@ -119,6 +124,7 @@ final class Call {
         }
         stats.answered(System.nanoTime() - startedNanos, response instanceof ErrorResponse);
         if (silent) {
+            record(response, 0);
             exchange.replyNothing();
         } else {
             exchange.reply(() -> payload(response));
@@ -139,6 +145,7 @@ final class Call {
                     }
                 });
         stats.answered(System.nanoTime() - startedNanos, false);
+        record(response, sizeBytes);
         exchange.execute(() -> charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
     }
 
@@ -164,6 +171,7 @@ final class Call {
 
     private ByteBuffer payload(RpcResponse response) {
         ByteBuffer payload = PayloadWriter.ofThread().write(id, response);
+        record(response, payload.remaining());
         if (response instanceof Fetch.Response
                 || response instanceof FetchBatch.Response
                 || response instanceof ShareFetch.Response
@@ -171,6 +179,12 @@ final class Call {
             charge(QuotaKey.CONSUMER_BYTE_RATE, payload.remaining());
         }
         return payload;
+    }
+
+    private void record(RpcResponse response, int sizeBytes) {
+        if (traffic != null) {
+            traffic.answered(response, sizeBytes);
+        }
     }
 
     /** Counts against the client's quota. */

@@ -5,7 +5,9 @@ import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.Diagnose;
 import io.mlog.protocol.EncodeValues;
+import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.RpcResponse;
@@ -16,8 +18,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * Search, DecodeRecords, EncodeValues, DescribeVolume, DescribeLag, DescribeLoad, ListFindings and
- * PreviewChanges.
+ * Search, DecodeRecords, EncodeValues, DescribeVolume, DescribeLag, DescribeLoad, ListFindings,
+ * Diagnose, ListClients and PreviewChanges.
  */
 record InspectionHandler(Inspections inspections) {
     void addTo(RequestHandlers requests) {
@@ -30,6 +32,8 @@ record InspectionHandler(Inspections inspections) {
                 .on(PreviewChanges.Request.class, answerLarge(inspections::preview))
                 .on(DescribeLag.Request.class, answer(inspections::lag))
                 .on(DescribeLoad.Request.class, answer((_, caller) -> inspections.load(caller)))
+                .on(ListClients.Request.class, answerLarge(inspections::clients))
+                .on(Diagnose.Request.class, answer(inspections::diagnose))
                 .on(ListFindings.Request.class, answer(inspections::findings));
     }
 

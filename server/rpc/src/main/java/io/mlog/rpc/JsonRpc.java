@@ -117,7 +117,7 @@ public final class JsonRpc implements JsonService, MetricSource {
             case RequestCodec.Refused refused ->
                     Call.refuse(refused, exchange, stats, startedNanos);
             case RequestCodec.Accepted accepted -> {
-                Call call = Call.of(accepted, exchange, stats, startedNanos);
+                Call call = Call.of(accepted, sizeBytes, exchange, stats, startedNanos);
                 serve(accepted.request(), call);
                 if (exchange.throttle().isActive()
                         && !(accepted.request() instanceof Authenticate.Request)) {

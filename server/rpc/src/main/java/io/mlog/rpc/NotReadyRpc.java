@@ -38,7 +38,7 @@ public final class NotReadyRpc implements JsonService {
             case RequestCodec.Refused refused ->
                     Call.refuse(refused, exchange, stats, startedNanos);
             case RequestCodec.Accepted accepted ->
-                    serve(accepted.request(), Call.of(accepted, exchange, stats, startedNanos));
+                    serve(accepted.request(), Call.of(accepted, 0, exchange, stats, startedNanos));
         }
     }
 

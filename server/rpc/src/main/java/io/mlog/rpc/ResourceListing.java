@@ -114,7 +114,7 @@ final class ResourceListing {
     }
 
     private static Resource topic(TopicImage topic, MetadataImage image, String schemasTopic) {
-        Map<String, String> configs = new HashMap<>(topic.configs());
+        Map<String, String> configs = new HashMap<>(topic.visibleConfigs());
         boolean unknown = configs.keySet().removeIf(name -> TopicConfigs.find(name).isEmpty());
         return new Resource(
                 topic.name(),

@@ -70,6 +70,7 @@ import io.mlog.protocol.DescribeSignIn;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.Diagnose;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.EncodeValues;
@@ -86,6 +87,7 @@ import io.mlog.protocol.GroupHeartbeat;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ListAcls;
+import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.ListGroupLags;
@@ -169,6 +171,8 @@ final class RpcAccess {
                     caller.requireCluster(DESCRIBE);
                 }
             }
+            case Diagnose.Request r ->
+                    r.topic().ifPresent(topic -> caller.require(DESCRIBE, TOPIC, topic));
             case Fetch.Request r -> {
                 caller.require(READ, TOPIC, r.topic());
                 if (r.offset().isEmpty()) {
@@ -249,6 +253,7 @@ final class RpcAccess {
                     ListRoles.Request _,
                     ListAcls.Request _,
                     CheckAccess.Request _,
+                    ListClients.Request _,
                     DescribeSecurity.Request _ ->
                     caller.requireCluster(DESCRIBE);
             case AlterUser.Request _, AlterRoles.Request _, AlterAcls.Request _ ->

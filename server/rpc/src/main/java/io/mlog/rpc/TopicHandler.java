@@ -80,7 +80,7 @@ final class TopicHandler {
                         new AlterTopic.Response(
                                 topic.name(),
                                 topic.partitions().size(),
-                                seesConfigs(topic, call) ? topic.configs() : Map.of()));
+                                seesConfigs(topic, call) ? topic.visibleConfigs() : Map.of()));
     }
 
     void delete(DeleteTopic.Request request, Call call) {

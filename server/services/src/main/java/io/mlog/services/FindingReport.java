@@ -1,14 +1,17 @@
 package io.mlog.services;
 
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
+import java.util.List;
 
 /**
  * Receives the findings of a {@link Feature}, for {@code mlog why}, the console and the alerts. The
  * report omits the findings that its reader is not allowed to see.
  *
- * <p>A sentence says what is wrong, and ends with the command that fixes or acknowledges it.
- * Clients show one finding for each cause and subject.
+ * <p>A sentence says what is wrong, and ends with the command that fixes or acknowledges it. Pass
+ * that command as a {@link Remedy} too, unless the operator has to decide something before running
+ * it. Clients show one finding for each cause and subject.
  */
 public interface FindingReport {
     /** The severity of a finding. */
@@ -32,7 +35,19 @@ public interface FindingReport {
             String kind,
             String subject,
             int partitions,
-            String sentence) {}
+            String sentence,
+            List<Remedy> remedies) {
+        public Entry(
+                Level level,
+                FindingCause cause,
+                String kind,
+                String subject,
+                int partitions,
+                String sentence,
+                Remedy... remedies) {
+            this(level, cause, kind, subject, partitions, sentence, List.of(remedies));
+        }
+    }
 
     /** Whether the reader asked about the whole cluster, and may describe it. */
     boolean coversCluster();
@@ -47,16 +62,22 @@ public interface FindingReport {
     void add(Entry finding);
 
     /** Adds a finding about the whole cluster. */
-    void cluster(Level level, FindingCause cause, String sentence);
+    void cluster(Level level, FindingCause cause, String sentence, Remedy... remedies);
 
     /** Adds a finding about this broker. */
-    void broker(Level level, FindingCause cause, String sentence);
+    void broker(Level level, FindingCause cause, String sentence, Remedy... remedies);
 
     /** Adds a finding about a topic. {@code partitions} is 0 if they are not counted. */
-    void topic(Level level, FindingCause cause, String topic, int partitions, String sentence);
+    void topic(
+            Level level,
+            FindingCause cause,
+            String topic,
+            int partitions,
+            String sentence,
+            Remedy... remedies);
 
     /** Adds a finding about a group. */
-    void group(Level level, FindingCause cause, String group, String sentence);
+    void group(Level level, FindingCause cause, String group, String sentence, Remedy... remedies);
 
     /** Says which check has not run, and why, so that the cluster is not reported as healthy. */
     void notChecked(String sentence);

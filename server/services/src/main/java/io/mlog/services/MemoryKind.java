@@ -39,6 +39,9 @@ public enum MemoryKind {
     /** Small appends that wait for one large write. Without memory, each is written at once. */
     APPEND_BUFFER(0, "buffered appends", "send larger batches"),
 
+    /** The table of {@code mlog clients}. Without memory, it lists fewer clients. */
+    CLIENTS(0, "the table of clients", "run fewer clients"),
+
     /** Short-lived work on records; see {@link WorkMemory}. */
     WORK(8, "decompressing and encoding records", "send smaller records"),
     /** Requests that have not arrived completely. Outside the heap. */

@@ -34,11 +34,16 @@ public interface Pages extends HttpRoutes.Handler {
     /** The cause and level of a finding. */
     record FindingKind(String cause, String level) {}
 
+    /** The number of findings about groups, and the pending dead letters by share group. */
+    record GroupCounts(Map<FindingKind, Integer> findings, Map<String, Long> pendingDeadLetters) {
+        public static final GroupCounts NONE = new GroupCounts(Map.of(), Map.of());
+    }
+
     /**
      * Examines the groups with the broker's own permissions, and counts the findings that clients
      * compute.
      */
-    default CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
-        return CompletableFuture.completedFuture(Map.of());
+    default CompletableFuture<GroupCounts> countGroupFindings() {
+        return CompletableFuture.completedFuture(GroupCounts.NONE);
     }
 }

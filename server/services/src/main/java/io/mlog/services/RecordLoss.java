@@ -10,7 +10,7 @@ import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.UNCLEAN_LEADER_ELECTION;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
-import io.mlog.services.text.ByteSize;
+import io.mlog.model.ByteSize;
 import io.mlog.services.text.DurationWords;
 import io.mlog.services.text.Unit;
 import java.util.ArrayList;

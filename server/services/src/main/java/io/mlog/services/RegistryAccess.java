@@ -31,11 +31,16 @@ public final class RegistryAccess {
                 || caller.check(Operation.WRITE, ResourceType.TOPIC, topic);
     }
 
-    /** Throws if the topic would take the registry's name, but could not store its schemas. */
-    static void requireUsable(Caller caller, NewTopic topic) {
-        if (topic.name().equals(caller.schemasTopic())
+    /** Whether the topic would take the registry's name, but could not store its schemas. */
+    static boolean isUnusable(Caller caller, NewTopic topic) {
+        return topic.name().equals(caller.schemasTopic())
                 && !((topic.partitions() == 1 || topic.assignments().size() == 1)
-                        && "compact".equals(topic.configs().get("cleanup.policy")))) {
+                        && "compact".equals(topic.configs().get("cleanup.policy")));
+    }
+
+    /** Throws if the topic {@link #isUnusable}, unless the caller controls the registry. */
+    static void requireUsable(Caller caller, NewTopic topic) {
+        if (isUnusable(caller, topic)) {
             requireControl(
                     caller,
                     topic.name(),

@@ -44,6 +44,11 @@ public interface SecurityService {
     /** A public client of an OpenID Connect provider. */
     record SignInClient(String issuer, String clientId, String scopes) {}
 
+    /** Who is connected to this broker, or has left it recently. */
+    default ClientReport clients() {
+        return new ClientReport(List.of(), 0);
+    }
+
     /** This broker's certificates and recent denials. */
     SecurityReport report();
 }

@@ -1,6 +1,8 @@
 package io.mlog.services;
 
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import java.util.List;
@@ -15,7 +17,20 @@ import java.util.function.Supplier;
  */
 public record TopicChanges(TopicService topics, Caller caller) {
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
-        return create("create", topic, validateOnly, () -> topics.create(topic, validateOnly));
+        return create(
+                "create",
+                topic,
+                validateOnly,
+                () -> {
+                    if (RegistryAccess.isUnusable(caller, topic)
+                            && topics.metadata().topic(topic.name()).isEmpty()) {
+                        throw new MlogException(
+                                ErrorCode.INVALID_CONFIG,
+                                "topic '%s' is for the schema registry: specify one partition and cleanup.policy=compact, or let the registry create it"
+                                        .formatted(topic.name()));
+                    }
+                    return topics.create(topic, validateOnly);
+                });
     }
 
     /** Applies the checks of a creation to another change that results in this topic. */
@@ -47,8 +62,14 @@ public record TopicChanges(TopicService topics, Caller caller) {
     }
 
     private CompletableFuture<TopicImage> createOnUse(String name) {
+        if (name.equals(caller.schemasTopic())) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic '%s' does not exist yet: the schema registry creates it for the first schema"
+                            .formatted(name));
+        }
         caller.requireClusterOrTopic(Operation.CREATE, name);
-        RegistryAccess.requireUsable(caller, NewTopic.withDefaults(name));
+
         return audited(
                 "create on first use",
                 name,

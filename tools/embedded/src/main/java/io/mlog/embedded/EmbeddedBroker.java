@@ -5,9 +5,14 @@ import io.mlog.broker.life.ClusterInMemory;
 import io.mlog.broker.net.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.access.AccessEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.MlogException;
 import io.mlog.services.Caller;
+import io.mlog.services.ConfigChange;
 import io.mlog.services.NewTopic;
+import io.mlog.services.QueueDefaults;
+import io.mlog.services.text.Unit;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
@@ -108,7 +113,48 @@ public final class EmbeddedBroker {
 
     /** Creates a topic in the running broker, with the default number of partitions for -1. */
     public synchronized void createTopic(String name, int partitions) {
-        NewTopic topic = new NewTopic(name, partitions, -1, List.of(), Map.of());
+        create(name, partitions, Map.of());
+    }
+
+    /** Creates what {@code mlog queue create} does. The topic may exist already. */
+    public synchronized void createQueue(
+            String topic, String group, Map<String, String> groupConfigs) {
+        BrokerServer broker = running.orElseThrow();
+        try {
+            Map<String, String> configs = QueueDefaults.ofGroup(Unit.plain(groupConfigs));
+            configs.putIfAbsent(DeadLetterConfigs.TOPIC, "dlq." + topic);
+            createIfAbsent(topic, Map.of());
+            createIfAbsent(
+                    new DeadLetterConfigs(configs).value(DeadLetterConfigs.TOPIC),
+                    QueueDefaults.DEAD_LETTER_TOPIC);
+            List<ConfigChange> changes =
+                    configs.entrySet().stream()
+                            .map(each ->
+                                    new ConfigChange(
+                                            each.getKey(),
+                                            ConfigChange.Operation.SET,
+                                            each.getValue()))
+                            .toList();
+            broker.configs()
+                    .change(Caller.UNRESTRICTED, ConfigOwner.group(group), changes, false, false)
+                    .join();
+        } catch (CompletionException | MlogException e) {
+            if (MlogException.causeOf(e) instanceof MlogException refusal) {
+                throw new IllegalArgumentException(
+                        "queue '%s' cannot be created: %s".formatted(topic, refusal.reason()), e);
+            }
+            throw e;
+        }
+    }
+
+    private void createIfAbsent(String name, Map<String, String> configs) {
+        if (running.orElseThrow().topics().metadata().topic(name).isEmpty()) {
+            create(name, 1, configs);
+        }
+    }
+
+    private void create(String name, int partitions, Map<String, String> configs) {
+        NewTopic topic = new NewTopic(name, partitions, -1, List.of(), configs);
         try {
             running.orElseThrow().topics().create(topic, false).join();
         } catch (CompletionException e) {

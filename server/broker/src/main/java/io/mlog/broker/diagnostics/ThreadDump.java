@@ -1,7 +1,7 @@
 package io.mlog.broker.diagnostics;
 
+import io.mlog.model.ByteSize;
 import io.mlog.model.Plural;
-import io.mlog.services.text.ByteSize;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Instant;

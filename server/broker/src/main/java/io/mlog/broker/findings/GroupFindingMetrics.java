@@ -5,6 +5,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.InternalTopics;
 import io.mlog.protocol.Finding;
 import io.mlog.services.Pages.FindingKind;
+import io.mlog.services.Pages.GroupCounts;
 import io.mlog.services.Services;
 import io.mlog.services.Timer;
 import java.util.Map;
@@ -18,19 +19,20 @@ import java.util.function.Supplier;
  */
 public final class GroupFindingMetrics implements MetricSource {
     static final long INTERVAL_MS = 60_000;
-    private static final Map<FindingKind, Integer> FAILED =
-            Map.of(new FindingKind("GROUPS_UNKNOWN", Finding.WARNING), 1);
+    private static final GroupCounts FAILED =
+            new GroupCounts(
+                    Map.of(new FindingKind("GROUPS_UNKNOWN", Finding.WARNING), 1), Map.of());
 
     private final BooleanSupplier responsible;
-    private final Supplier<CompletableFuture<Map<FindingKind, Integer>>> count;
+    private final Supplier<CompletableFuture<GroupCounts>> count;
     private final Timer timer;
-    private Map<FindingKind, Integer> counts = Map.of();
+    private GroupCounts counts = GroupCounts.NONE;
     private long dueMs;
 
     /** The first count waits for one interval, in which the coordinators load their groups. */
     public GroupFindingMetrics(
             BooleanSupplier responsible,
-            Supplier<CompletableFuture<Map<FindingKind, Integer>>> count,
+            Supplier<CompletableFuture<GroupCounts>> count,
             Timer timer) {
         this.responsible = responsible;
         this.count = count;
@@ -52,7 +54,7 @@ public final class GroupFindingMetrics implements MetricSource {
     @Override
     public synchronized void collect(Samples samples) {
         if (!responsible.getAsBoolean()) {
-            counts = Map.of();
+            counts = GroupCounts.NONE;
         } else if (timer.nowMs() >= dueMs) {
             dueMs = Long.MAX_VALUE;
             var _ =
@@ -61,10 +63,18 @@ public final class GroupFindingMetrics implements MetricSource {
                             .exceptionally(_ -> FAILED)
                             .thenAccept(this::counted);
         }
-        FindingMetrics.write(counts, samples);
+        FindingMetrics.write(counts.findings(), samples);
+        counts.pendingDeadLetters()
+                .forEach((group, count) ->
+                        samples.gauge(
+                                "mlog_share_pending_dead_letters",
+                                "Dead letters of a share group that are neither replayed nor skipped. The controller counts them once a minute.",
+                                (double) count,
+                                "group",
+                                group));
     }
 
-    private synchronized void counted(Map<FindingKind, Integer> result) {
+    private synchronized void counted(GroupCounts result) {
         counts = result;
         dueMs = timer.nowMs() + INTERVAL_MS;
     }

@@ -13,6 +13,7 @@ import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
+import io.mlog.model.Remedy;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
@@ -111,13 +112,41 @@ public final class PeerSettings implements Feature {
         if (!areEnoughKnown() && broker.timer().nowMs() - lastKnownMs > PAUSE_WARNING_MS) {
             RETENTION.keySet().stream()
                     .filter(this::needsAgreement)
-                    .forEach(setting ->
-                            report.broker(
-                                    Level.WARNING,
-                                    FindingCause.RETENTION_PAUSED,
-                                    "%s does not apply its default retention, because it cannot read the settings of the other brokers. To apply it on all brokers and delete the expired records, run mlog config --set %s=%s."
-                                            .formatted(
-                                                    nodeId(), setting.name(), ownValue(setting))));
+                    .forEach(setting -> reportPause(setting, report));
+        }
+        if (report.coversCluster()) {
+            reportSharedMachine(report);
+        }
+    }
+
+    private void reportPause(Setting<?> retention, FindingReport report) {
+        Remedy apply = Remedy.of("config --set").with(retention.name() + "=" + ownValue(retention));
+        report.broker(
+                Level.WARNING,
+                FindingCause.RETENTION_PAUSED,
+                "%s does not apply its default retention, because it cannot read the settings of the other brokers. To apply it on all brokers and delete the expired records, run %s."
+                        .formatted(nodeId(), apply),
+                apply);
+    }
+
+    /** A cluster on a single machine is probably meant for development, so it raises no alert. */
+    private void reportSharedMachine(FindingReport report) {
+        Map<String, String> machines = values(Settings.MACHINE);
+        String machine = ownValue(Settings.MACHINE);
+        List<String> here =
+                machines.keySet().stream()
+                        .filter(node -> machine.equals(machines.get(node)))
+                        .toList();
+        if (here.size() > 1 && !machine.equals(UNSET)) {
+            report.add(
+                    new FindingReport.Entry(
+                            here.size() == machines.size() ? Level.ADVICE : Level.WARNING,
+                            FindingCause.SHARED_MACHINE,
+                            "cluster",
+                            machine,
+                            0,
+                            "The brokers %s run on the same machine, %s, and fail together. Move all but one of them to other machines."
+                                    .formatted(String.join(", ", here), machine)));
         }
     }
 

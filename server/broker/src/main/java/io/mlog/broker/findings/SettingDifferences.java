@@ -4,6 +4,7 @@ import io.mlog.config.Setting;
 import io.mlog.config.Setting.Trait;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.services.FindingReport;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
  */
 final class SettingDifferences {
     private final StringJoiner differences = new StringJoiner("; ");
-    private final List<String> commands = new ArrayList<>();
+    private final List<Remedy> commands = new ArrayList<>();
     private final Map<String, String> flagsByNode = new TreeMap<>();
 
     /**
@@ -33,16 +34,14 @@ final class SettingDifferences {
         StringJoiner each = new StringJoiner(", ", setting.name() + " is ", "");
         byNode.forEach((node, value) -> each.add(shown(value) + " on " + node));
         differences.add(each.toString());
-        String assignment =
-                setting.name()
-                        + "="
-                        + ShellWord.of(ClusterDefaults.asTyped(setting.name(), proposed));
+        String typed = ClusterDefaults.asTyped(setting.name(), proposed);
+        String assignment = setting.name() + "=" + ShellWord.of(typed);
         if (setting.is(Trait.DYNAMIC)) {
-            commands.add("mlog config --set " + assignment);
+            commands.add(Remedy.of("config --set").with(setting.name() + "=" + typed));
             overriding.forEach(node ->
                     commands.add(
-                            "mlog config --node=%s --set %s="
-                                    .formatted(ShellWord.of(node), setting.name())));
+                            Remedy.of("config")
+                                    .with("--node=" + node, "--set", setting.name() + "=")));
         } else {
             byNode.forEach((node, value) -> {
                 if (!value.equals(proposed)) {
@@ -73,8 +72,12 @@ final class SettingDifferences {
                         "Restart %s with its other settings and these: mlog server%s"
                                 .formatted(node, flags)));
         if (!commands.isEmpty()) {
-            text.add("To use one value on all brokers, run " + String.join(" && ", commands));
+            text.add("To use one value on all brokers, run " + Remedy.line(commands));
         }
-        report.cluster(FindingReport.Level.WARNING, FindingCause.SETTINGS_DIFFER, text.toString());
+        report.cluster(
+                FindingReport.Level.WARNING,
+                FindingCause.SETTINGS_DIFFER,
+                text.toString(),
+                commands.toArray(Remedy[]::new));
     }
 }

@@ -9,6 +9,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import java.util.List;
@@ -67,6 +68,10 @@ public record UpgradeHold(LiveConfig live, Supplier<MetadataImage> metadata) imp
         MetadataImage image = metadata.get();
         int supported = MetadataLevel.knownToAll(image.brokers().values());
         if (supported > image.level() && supported > limit(image)) {
+            Remedy[] finish =
+                    image.level() < MetadataLevel.CONFIGS_OF_OTHERS
+                            ? new Remedy[0]
+                            : new Remedy[] {Remedy.of("cluster finish-upgrade")};
             report.cluster(
                     FindingReport.Level.ADVICE,
                     FindingCause.UPGRADE_HELD,
@@ -74,9 +79,10 @@ public record UpgradeHold(LiveConfig live, Supplier<MetadataImage> metadata) imp
                             .formatted(
                                     supported,
                                     image.level(),
-                                    image.level() < MetadataLevel.CONFIGS_OF_OTHERS
+                                    finish.length == 0
                                             ? "restart each broker without that setting"
-                                            : "run mlog cluster finish-upgrade"));
+                                            : "run " + finish[0]),
+                    finish);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.broker.net;
 
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.model.HostPort;
+import io.mlog.services.ClientActivity;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 import io.netty.channel.Channel;
@@ -67,6 +68,11 @@ final class ConnectedKafkaClient implements KafkaConnection {
     @Override
     public Login login() {
         return connection.login();
+    }
+
+    @Override
+    public ClientActivity activity() {
+        return connection.activity();
     }
 
     @Override

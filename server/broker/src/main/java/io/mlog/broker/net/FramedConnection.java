@@ -1,8 +1,10 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.clients.ClientTable;
 import io.mlog.broker.security.ConnectionLogin;
 import io.mlog.broker.security.Quotas;
 import io.mlog.services.BufferMemory;
+import io.mlog.services.ClientActivity;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +37,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     private final ReplyWriter replies;
     private final ProtocolSession session;
     private final ConnectionLogin login;
+    private final ClientTable.Connection activity;
     private final Quotas.ConnectionThrottle throttle;
     private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
@@ -67,6 +70,10 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                         channel, context.metrics().bytesOut, context.memory(), this::scheduleSend);
         this.login = context.security().login(Peers.of(channel));
         this.throttle = context.security().throttle(login);
+        this.activity =
+                context.security()
+                        .clients()
+                        .connection(login::caller, Addresses.of(channel.remoteAddress()).host());
         this.session =
                 protocol == Protocol.KAFKA
                         ? new KafkaSession(this, context)
@@ -76,6 +83,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 .addListener(_ -> {
                     dropInput();
                     login.close();
+                    activity.close();
                 });
     }
 
@@ -108,6 +116,10 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
 
     String principal() {
         return login.caller().principal();
+    }
+
+    ClientActivity activity() {
+        return activity;
     }
 
     Throttle throttle() {
@@ -412,6 +424,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean pausesForQuota() {
         int pauseMs = throttle.pauseMs();
         if (pauseMs > 0) {
+            activity.throttled();
             wakeAfter(pauseMs);
         }
         return pauseMs > 0;

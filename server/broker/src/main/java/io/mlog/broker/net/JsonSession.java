@@ -8,6 +8,7 @@ import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.rpc.AwaitSlot;
 import io.mlog.rpc.JsonExchange;
+import io.mlog.services.ClientActivity;
 import io.mlog.services.Login;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.Throttle;
@@ -290,6 +291,11 @@ final class JsonSession implements ProtocolSession {
         @Override
         public Login login() {
             return connection.login();
+        }
+
+        @Override
+        public ClientActivity activity() {
+            return connection.activity();
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.mlog.broker.net;
 
 import io.mlog.config.SecurityConfig.Demand;
+import io.mlog.services.text.Redaction;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -84,7 +85,10 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
         bytes.release();
         connection.closeFor(
                 CloseReason.UNKNOWN_LANGUAGE,
-                why + " (first bytes 0x" + hex + "; this port supports JSON RPC, Kafka and HTTP)");
+                why
+                        + " (first bytes "
+                        + Redaction.sensitive("0x" + hex)
+                        + "; this port supports JSON RPC, Kafka and HTTP)");
     }
 
     private void enter(ChannelHandlerContext ctx, Protocol protocol, ByteBuf bytes) {

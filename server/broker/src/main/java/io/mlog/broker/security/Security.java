@@ -1,5 +1,6 @@
 package io.mlog.broker.security;
 
+import io.mlog.broker.clients.ClientTable;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
 import io.mlog.config.SchemaSettings;
@@ -15,6 +16,7 @@ import io.mlog.services.Caller;
 import io.mlog.services.Callers;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Workers;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +41,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     private final Optional<TrustedIssuers> issuers;
     private final Optional<SingleSignOn> singleSignOn;
     private final Quotas quotas;
+    private final ClientTable clients;
     private final PrincipalSpelling spelling;
     private final Optional<PrincipalMapping> mapping;
     private final LongSupplier nowMs;
@@ -101,6 +104,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
                                         workers));
 
         this.quotas = new Quotas(this::access, nowMs);
+        this.clients = new ClientTable(memory, nowMs, InstantSource.system());
     }
 
     private static PrincipalMapping mapping(String rules) {
@@ -183,6 +187,11 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
 
     Authorization authorization() {
         return authorization;
+    }
+
+    /** Who is connected. */
+    public ClientTable clients() {
+        return clients;
     }
 
     /** The log of refusals and changes. */

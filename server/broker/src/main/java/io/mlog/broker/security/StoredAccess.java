@@ -2,6 +2,7 @@ package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.broker.clients.ClientTable;
 import io.mlog.broker.security.PrincipalSpelling.Use;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessEdit;
@@ -17,6 +18,7 @@ import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.AccessDecision;
 import io.mlog.services.Caller;
+import io.mlog.services.ClientReport;
 import io.mlog.services.Retry;
 import io.mlog.services.SecurityReport;
 import io.mlog.services.SecurityService;
@@ -43,6 +45,7 @@ public final class StoredAccess implements SecurityService {
     private final SecurityConfig config;
     private final Authorization authorization;
     private final PrincipalSpelling spelling;
+    private final ClientTable clients;
     private final Supplier<List<SecurityReport.Certificate>> certificates;
     private final BiFunction<Long, Integer, CompletableFuture<?>> othersActedOn;
 
@@ -59,6 +62,7 @@ public final class StoredAccess implements SecurityService {
         this.config = security.config();
         this.authorization = security.authorization();
         this.spelling = security.spelling();
+        this.clients = security.clients();
         this.certificates = certificates;
         this.othersActedOn = othersActedOn;
     }
@@ -100,6 +104,11 @@ public final class StoredAccess implements SecurityService {
         } else if (edit instanceof AccessEdit.SetQuota quota) {
             quota.entity().user().ifPresent(user -> spelling.require(user, Use.QUOTA));
         }
+    }
+
+    @Override
+    public ClientReport clients() {
+        return clients.report();
     }
 
     @Override

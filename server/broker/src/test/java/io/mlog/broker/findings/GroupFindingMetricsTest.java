@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.metrics.Metrics;
 import io.mlog.services.Pages.FindingKind;
+import io.mlog.services.Pages.GroupCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class GroupFindingMetricsTest {
     private final ManualTimer timer = new ManualTimer();
     private final Metrics metrics = new Metrics();
-    private final List<CompletableFuture<Map<FindingKind, Integer>>> counts = new ArrayList<>();
+    private final List<CompletableFuture<GroupCounts>> counts = new ArrayList<>();
     private boolean controller = true;
 
     GroupFindingMetricsTest() {
@@ -27,14 +28,19 @@ final class GroupFindingMetricsTest {
 
     @Test
     void onlyTheControllerShowsTheFindingsOfGroups() {
-        counts.getFirst().complete(Map.of(new FindingKind("NO_READER", "warning"), 2));
+        counts.getFirst()
+                .complete(
+                        new GroupCounts(
+                                Map.of(new FindingKind("NO_READER", "warning"), 2),
+                                Map.of("jobs", 7L)));
         assertThat(scrape())
                 .contains("mlog_findings{cause=\"NO_READER\",level=\"warning\"} 2")
+                .contains("mlog_share_pending_dead_letters{group=\"jobs\"} 7")
                 .containsOnlyOnce("# TYPE mlog_findings");
 
         controller = false;
 
-        assertThat(scrape()).doesNotContain("NO_READER");
+        assertThat(scrape()).doesNotContain("NO_READER", "pending_dead_letters");
     }
 
     @Test
@@ -51,7 +57,7 @@ final class GroupFindingMetricsTest {
         assertThat(counts).hasSize(2);
     }
 
-    private CompletableFuture<Map<FindingKind, Integer>> count() {
+    private CompletableFuture<GroupCounts> count() {
         counts.add(new CompletableFuture<>());
         return counts.getLast();
     }

@@ -169,7 +169,7 @@ final class Needs {
             each(
                     row("Authenticate DescribeCluster DescribeClock FindRaftLeader"),
                     row("DescribeCaller DescribeSignIn ForwardGroups"),
-                    row("ListRoles", "DESCRIBE CLUSTER"),
+                    row("ListRoles ListClients", "DESCRIBE CLUSTER"),
                     row("ExplainAccess", "DESCRIBE CLUSTER").as("of another principal"),
                     row("AlterRoles", "ALTER CLUSTER"),
                     row("CallSchemaRegistry ForwardSchemaChange").as("(see Schema registry)"),
@@ -180,7 +180,7 @@ final class Needs {
                             .as("at a group's offset")
                             .with("consumerId", true),
                     row(
-                            "DescribeTopic FindTopicLeader ListOffsets ListReassignments DescribeVolume ListFindings",
+                            "DescribeTopic FindTopicLeader ListOffsets ListReassignments DescribeVolume ListFindings Diagnose",
                             "DESCRIBE TOPIC"),
                     row("ListFindings", "DESCRIBE CLUSTER").as("with stop").with("stop", true),
                     row("ListTopics DescribeLoad DescribeLag DescribeHistory", "DESCRIBE TOPIC")

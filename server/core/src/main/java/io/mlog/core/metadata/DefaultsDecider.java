@@ -114,7 +114,10 @@ final class DefaultsDecider {
             return configs;
         }
         Map<String, String> completed = new TreeMap<>(configs);
-        completed.putIfAbsent(TopicConfigs.CLEANUP_POLICY, policy);
+        if (completed.putIfAbsent(TopicConfigs.CLEANUP_POLICY, policy) == null
+                && image.level() >= MetadataLevel.KEPT_TOPICS) {
+            completed.put(TopicConfigs.INHERITED_POLICY, policy);
+        }
         return completed;
     }
 

@@ -29,11 +29,14 @@ final class TopicConfigDecider {
         boolean setsMinIsr =
                 command.edits().stream()
                         .anyMatch(edit -> edit.name().equals(TopicConfigs.MIN_INSYNC_REPLICAS));
-        return change(
-                image,
-                topic,
-                TopicConfigs.edited(topic.configs(), command.edits(), image.level()),
-                setsMinIsr);
+        Map<String, String> edited =
+                new TreeMap<>(TopicConfigs.edited(topic.configs(), command.edits(), image.level()));
+        if (image.level() >= MetadataLevel.KEPT_TOPICS
+                && command.edits().stream()
+                        .anyMatch(edit -> edit.name().equals(TopicConfigs.CLEANUP_POLICY))) {
+            edited.remove(TopicConfigs.INHERITED_POLICY);
+        }
+        return change(image, topic, edited, setsMinIsr);
     }
 
     static Decision replace(MetadataImage image, ReplaceTopicConfigs command) {

@@ -6,6 +6,7 @@ import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.client.BrokerClient;
+import io.mlog.model.Elapsed;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
@@ -14,7 +15,6 @@ import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.FindingReport.Level;
 import io.mlog.services.Timer;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -275,10 +275,6 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
 
     /** Rounds to minutes first, because a reading is late by the time of its response. */
     private static String span(long ms) {
-        Duration span = Duration.ofMinutes(Math.max(1, Math.round(ms / 60_000.0)));
-        if (span.toDays() > 1) {
-            return span.toDays() + " days";
-        }
-        return span.toHours() > 1 ? span.toHours() + " hours" : span.toMinutes() + " min";
+        return Elapsed.of(60_000 * Math.max(1, Math.round(ms / 60_000.0)));
     }
 }

@@ -5,11 +5,13 @@ import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
+import io.mlog.model.Remedy;
 import io.mlog.records.BadRecords;
 import io.mlog.records.Room;
 import io.mlog.schemas.SchemaRegistry;
@@ -134,6 +136,11 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
         if (running.isDone() && !running.isCompletedExceptionally()) {
             running.join().registry().report(report);
         }
+        broker.topics()
+                .metadata()
+                .topic(topic)
+                .filter(found -> !SchemasTopic.isUsable(found))
+                .ifPresent(found -> reportUnusable(found, report));
         Map<String, Integer> lost = lostIds(topic);
         if (!lost.isEmpty()) {
             String context = Collections.min(lost.keySet());
@@ -142,6 +149,33 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
                     FindingCause.SCHEMAS_LOST,
                     "The topic %s has lost the schema with ID %d in the context '%s', and possibly others, so their records cannot be decoded. Their IDs are not assigned again. Import the schemas with their old IDs, or give them up with mlog schema accept-loss."
                             .formatted(topic, lost.get(context), context));
+        }
+    }
+
+    private static void reportUnusable(TopicImage topic, FindingReport report) {
+        String problem =
+                "No schema can be registered, because the topic %s must have one partition and cleanup.policy=compact. "
+                        .formatted(topic.name());
+        if (topic.partitions().size() == 1) {
+            Remedy compact =
+                    Remedy.of("topic alter")
+                            .topic(topic.name())
+                            .with("--config", "cleanup.policy=compact");
+            report.topic(
+                    FindingReport.Level.WARNING,
+                    FindingCause.SCHEMAS_TOPIC_UNUSABLE,
+                    topic.name(),
+                    0,
+                    problem + "To correct it, run " + compact + ".",
+                    compact);
+        } else {
+            report.topic(
+                    FindingReport.Level.WARNING,
+                    FindingCause.SCHEMAS_TOPIC_UNUSABLE,
+                    topic.name(),
+                    0,
+                    problem
+                            + "If it has no records that you need, delete it. Otherwise, name another topic in the setting schemas-topic.");
         }
     }
 

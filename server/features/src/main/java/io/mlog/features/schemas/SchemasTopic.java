@@ -155,8 +155,7 @@ final class SchemasTopic implements RegistryLog {
         }
         return creation.topic()
                 .thenAccept(topic -> {
-                    TopicSettings settings = TopicSettings.of(topic, Map.of());
-                    if (topic.partitions().size() != 1 || settings.delete()) {
+                    if (!isUsable(topic)) {
                         throw notPermitted(
                                 "the topic %s must have one partition and cleanup.policy=compact to store schemas: correct it, or name another in the setting schemas-topic"
                                         .formatted(topic()));
@@ -178,6 +177,10 @@ final class SchemasTopic implements RegistryLog {
                 .map(linked ->
                         linked.state() == LinkState.FOLLOWING ? epoch : linked.promotionEpoch())
                 .orElse(epoch / LinkedTopic.EPOCH_MARGIN);
+    }
+
+    static boolean isUsable(TopicImage topic) {
+        return topic.partitions().size() == 1 && !TopicSettings.of(topic, Map.of()).delete();
     }
 
     private TopicId topicId() {

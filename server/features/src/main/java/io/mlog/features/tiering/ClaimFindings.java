@@ -1,17 +1,20 @@
 package io.mlog.features.tiering;
 
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.services.FindingReport;
-import io.mlog.services.text.ByteSize;
 import io.mlog.tiering.backup.ClaimReport;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Describes the objects that the controller keeps for other clusters. */
 final class ClaimFindings {
+    private static final Remedy FINISH_UPGRADE = Remedy.of("cluster finish-upgrade");
+
     private ClaimFindings() {}
 
     /** Only one finding is shown for each cause, so it names all clusters. */
@@ -20,13 +23,21 @@ final class ClaimFindings {
         for (ClaimReport claim : claims) {
             String command =
                     claim instanceof ClaimReport.AwaitingUpgrade
-                            ? "mlog cluster finish-upgrade"
+                            ? FINISH_UPGRADE.toString()
                             : "mlog remote release --cluster=%s --yes".formatted(claim.cluster());
             String sentence = "%s, run %s.".formatted(describe(claim, nowMs), command);
             byCause.merge(causeOf(claim), sentence, (earlier, next) -> earlier + " " + next);
         }
-        byCause.forEach(
-                (cause, sentence) -> report.cluster(FindingReport.Level.WARNING, cause, sentence));
+        // Releasing a claim deletes records, so that command is not offered for copying.
+        boolean held = claims.stream().anyMatch(ClaimReport.AwaitingUpgrade.class::isInstance);
+        byCause.forEach((cause, sentence) ->
+                report.cluster(
+                        FindingReport.Level.WARNING,
+                        cause,
+                        sentence,
+                        held && cause == FindingCause.TAKE_OVER_HELD
+                                ? new Remedy[] {FINISH_UPGRADE}
+                                : new Remedy[0]));
     }
 
     private static FindingCause causeOf(ClaimReport claim) {
@@ -47,7 +58,8 @@ final class ClaimFindings {
                                     ByteSize.of(used.bytes()),
                                     used.restoring() ? "an unfinished" : "a",
                                     used.claimedMs().isPresent()
-                                            ? ago(nowMs - used.claimedMs().getAsLong())
+                                            ? Elapsed.of(nowMs - used.claimedMs().getAsLong())
+                                                    + " ago"
                                             : "at an unknown time");
             case ClaimReport.Unreadable unreadable ->
                     "Unused objects stay in the remote store, because the claim of cluster %s cannot be read (%s). If that cluster needs none of them"
@@ -72,13 +84,5 @@ final class ClaimFindings {
                                             ? " and others"
                                             : "");
         };
-    }
-
-    private static String ago(long ms) {
-        Duration age = Duration.ofMillis(Math.max(0, ms));
-        if (age.toDays() > 1) {
-            return age.toDays() + " days ago";
-        }
-        return age.toHours() > 1 ? age.toHours() + " hours ago" : age.toMinutes() + " min ago";
     }
 }

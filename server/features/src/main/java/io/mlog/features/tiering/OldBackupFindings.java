@@ -3,7 +3,9 @@ package io.mlog.features.tiering;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.tiering.Coverage;
 import io.mlog.features.tiering.LocalUploads.Waiting;
+import io.mlog.model.Elapsed;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
@@ -42,14 +44,22 @@ record OldBackupFindings(MetadataImage image, long uploadMs, FindingReport findi
                                 && !each.tiered().policy().uploads())
                 .map(each -> each.name().topic())
                 .distinct()
-                .forEach(topic ->
-                        findings.topic(
-                                FindingReport.Level.WARNING,
-                                FindingCause.ERASURE_PAUSED,
-                                topic,
-                                0,
-                                "Uploads of the compacted topic %1$s are paused, so its backup keeps the keys that were deleted since, and a restore would bring them back. To rewrite the backup, run mlog topic alter %1$s --config remote.log.copy.disable=false."
-                                        .formatted(topic)));
+                .forEach(this::reportPause);
+    }
+
+    private void reportPause(String topic) {
+        Remedy resume =
+                Remedy.of("topic alter")
+                        .topic(topic)
+                        .with("--config", "remote.log.copy.disable=false");
+        findings.topic(
+                FindingReport.Level.WARNING,
+                FindingCause.ERASURE_PAUSED,
+                topic,
+                0,
+                "Uploads of the compacted topic %s are paused, so its backup keeps the keys that were deleted since, and a restore would bring them back. To rewrite the backup, run %s."
+                        .formatted(topic, resume),
+                resume);
     }
 
     private Optional<Waiting> oldest(List<Waiting> waiting, boolean groupState) {
@@ -69,18 +79,21 @@ record OldBackupFindings(MetadataImage image, long uploadMs, FindingReport findi
             add(
                     waiting,
                     unserved,
-                    "Committed offsets and share state wait for %1$s, which has no leader that uploads. Start its brokers with remote-store set; to find them, run mlog why partition %1$s.");
+                    "Committed offsets and share state wait for %1$s, which has no leader that uploads. Start its brokers with remote-store set; to find them, run %2$s.",
+                    whyPartition(unserved));
         } else if (stable < partition.highWatermark()
                 && stable <= LocalUploads.firstWaiting(partition)) {
             add(
                     waiting,
                     partition.name(),
-                    "An open transaction holds up these records, and the backup of all groups. For its producer and the command that aborts it, run mlog why partition %s.");
+                    "An open transaction holds up these records, and the backup of all groups. For its producer and the command that aborts it, run %2$s.",
+                    whyPartition(partition.name()));
         } else {
             add(
                     waiting,
                     partition.name(),
-                    "To upload them now, or to see what they wait for, run mlog cluster backup.");
+                    "To upload them now, or to see what they wait for, run %2$s.",
+                    Remedy.of("cluster backup"));
         }
     }
 
@@ -89,8 +102,13 @@ record OldBackupFindings(MetadataImage image, long uploadMs, FindingReport findi
                 .map(topic -> new TopicPartition(topic.name(), id.partition()));
     }
 
-    private void add(Waiting waiting, TopicPartition cause, String advice) {
-        long seconds = waiting.ageMs() / 1000;
+    private static Remedy whyPartition(TopicPartition partition) {
+        return Remedy.of(partition.topic().startsWith("-") ? "why partition --" : "why partition")
+                .with(partition.toString());
+    }
+
+    private void add(Waiting waiting, TopicPartition cause, String advice, Remedy remedy) {
+
         findings.topic(
                 FindingReport.Level.WARNING,
                 FindingCause.BACKUP_OLD,
@@ -99,7 +117,8 @@ record OldBackupFindings(MetadataImage image, long uploadMs, FindingReport findi
                 "Records of %s have waited %s for their backup, so a restore would lack them. %s"
                         .formatted(
                                 waiting.partition().name(),
-                                seconds < 120 ? seconds + " s" : seconds / 60 + " min",
-                                advice.formatted(cause)));
+                                Elapsed.of(waiting.ageMs()),
+                                advice.formatted(cause, remedy)),
+                remedy);
     }
 }

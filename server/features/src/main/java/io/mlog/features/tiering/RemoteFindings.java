@@ -1,19 +1,19 @@
 package io.mlog.features.tiering;
 
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.FindingReport.Entry;
 import io.mlog.services.FindingReport.Level;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RemoteStoreStatus;
-import io.mlog.services.text.ByteSize;
-import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -102,9 +102,14 @@ final class RemoteFindings {
                                     "cluster",
                                     "",
                                     0,
-                                    "This cluster is empty, and its remote store has a backup of another cluster. To restore it, create no topics and run mlog cluster restore --from %s."
-                                            .formatted(ShellWord.of(store.detail()))));
+                                    "This cluster is empty, and its remote store has a backup of another cluster. To restore it, create no topics and run %s."
+                                            .formatted(restore()),
+                                    restore()));
         }
+    }
+
+    private Remedy restore() {
+        return Remedy.of("cluster restore").option("--from", store.detail());
     }
 
     private static boolean isLate(PartitionStatus.Remote remote) {
@@ -166,7 +171,7 @@ final class RemoteFindings {
                 "Uploads from %s to the remote store are %s behind: %s of %s are waiting on the local disk. %s"
                         .formatted(
                                 node,
-                                span(replicas.getFirst().remote.waitingMs()),
+                                Elapsed.of(replicas.getFirst().remote.waitingMs()),
                                 ByteSize.of(bytes),
                                 names(replicas),
                                 problem.isEmpty()
@@ -214,7 +219,7 @@ final class RemoteFindings {
                     "The backup of the metadata by the controller %s is %s overdue, so a restore would lack the latest changes and uploads. %s"
                             .formatted(
                                     node,
-                                    span(store.backupLagMs()),
+                                    Elapsed.of(store.backupLagMs()),
                                     store.backupProblem().isEmpty()
                                             ? CHECK_STORE + "."
                                             : failure(store.backupProblem())));
@@ -240,14 +245,6 @@ final class RemoteFindings {
 
     private static String andOthers(String first, int all, String noun) {
         return all == 1 ? first : first + " and " + Plural.of(all - 1, "other " + noun);
-    }
-
-    private static String span(long ms) {
-        long minutes = TimeUnit.MILLISECONDS.toMinutes(ms);
-        if (minutes < 2) {
-            return (ms + 999) / 1000 + " s";
-        }
-        return minutes < 120 ? minutes + " min" : minutes / 60 + " h";
     }
 
     private void add(Level level, FindingCause cause, int partitions, String sentence) {

@@ -129,6 +129,26 @@ public final class Call {
         clientId = name == null ? "" : name;
     }
 
+    /**
+     * Adds the client to the table of clients, unless it is a broker. Only on the handling thread.
+     */
+    public void identify() {
+        if (!PeerFrame.isOfBroker(clientId)
+                || !caller().isGrantedOnCluster(Operation.CLUSTER_ACTION)) {
+            String software = connection.clientSoftware();
+            connection.activity().request(clientId, software.equals("unknown") ? "" : software);
+        }
+    }
+
+    /**
+     * Records the error of a response in the table of clients. {@code topic} is empty if it
+     * concerns none.
+     */
+    public void failed(String topic, short kafkaCode) {
+        KafkaErrors.named(kafkaCode)
+                .ifPresent(error -> connection.activity().failed(api.api(), topic, error));
+    }
+
     /** The client's own name from the request, empty when there is none. */
     public String clientId() {
         return clientId;

@@ -2,6 +2,7 @@ package io.mlog.kafka.api;
 
 import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.ClientActivity;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 
@@ -45,6 +46,11 @@ public interface KafkaConnection {
 
     /** Who the client is. */
     Login login();
+
+    /** Records what the client does. */
+    default ClientActivity activity() {
+        return ClientActivity.NONE;
+    }
 
     /** Its quotas. */
     Throttle throttle();

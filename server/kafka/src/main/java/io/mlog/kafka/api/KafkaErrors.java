@@ -3,6 +3,8 @@ package io.mlog.kafka.api;
 import io.mlog.model.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Converts between Kafka's error numbers and our codes. When several codes share a number, the
@@ -33,5 +35,16 @@ public final class KafkaErrors {
             codes.putIfAbsent(code.kafkaCode(), code);
         }
         return Map.copyOf(codes);
+    }
+
+    /**
+     * The error with a Kafka code; empty for no error, and for a code that mlog has no name for.
+     */
+    static Optional<ErrorCode> named(short kafkaCode) {
+        return kafkaCode == 0
+                ? Optional.empty()
+                : Stream.of(ErrorCode.values())
+                        .filter(each -> each.kafkaCode() == kafkaCode)
+                        .findFirst();
     }
 }

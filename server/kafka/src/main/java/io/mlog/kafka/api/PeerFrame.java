@@ -16,6 +16,14 @@ public final class PeerFrame {
 
     private PeerFrame() {}
 
+    /** Whether this is the client ID of a request between the brokers of one cluster. */
+    static boolean isOfBroker(String clientId) {
+        return switch (clientId) {
+            case "mlog-node", "mlog-replica", "mlog-shares", "mlog-transactions" -> true;
+            default -> false;
+        };
+    }
+
     /** A complete frame, its length included; the caller owns it. */
     public static ByteBuffer request(
             String clientId, int correlationId, ApiMessage body, short version) {

@@ -101,7 +101,10 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
                             default -> throw unknownType(type, key);
                         },
                 brokerId -> coordinator(type, key, brokerId, call),
-                refusal -> refused(key, refusal));
+                refusal -> {
+                    call.failed("", refusal.code());
+                    return refused(key, refusal);
+                });
     }
 
     private CompletableFuture<Integer> stateCoordinatorOf(String key, Call call) {

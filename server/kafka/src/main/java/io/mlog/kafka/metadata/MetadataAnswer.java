@@ -57,6 +57,9 @@ final class MetadataAnswer {
                         case TopicEntry.Known known -> known(known.topic(), live);
                         case TopicEntry.Unknown unknown -> unknown(unknown, call.version());
                     };
+            if (entry instanceof TopicEntry.Unknown unknown) {
+                call.failed(Objects.requireNonNullElse(unknown.name(), ""), unknown.code());
+            }
             if (request.includeTopicAuthorizedOperations()) {
                 topic.setTopicAuthorizedOperations(
                         AuthorizedOperations.onTopic(

@@ -168,6 +168,7 @@ final class FetchAnswer {
                 return name.get();
             }
         }
+        call.failed(name.orElse(""), entry.errorCode());
         return null;
     }
 
@@ -345,7 +346,15 @@ final class FetchAnswer {
         long sizeBytes = 0;
         for (int i = 0; i < fetched.size(); i++) {
             fill(waiting.get(i), fetched.get(i));
-            sizeBytes += fetched.get(i).records().sizeBytes();
+            PartitionFetched each = fetched.get(i);
+            sizeBytes += each.records().sizeBytes();
+            if (each.error() != ErrorCode.NONE) {
+                call.failed(each.partition().topic(), each.error().kafkaCode());
+            } else {
+                call.connection()
+                        .activity()
+                        .consumed(each.partition().topic(), each.records().sizeBytes());
+            }
         }
         response.setThrottleTimeMs(call.charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
     }

@@ -19,6 +19,7 @@ import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
 import io.mlog.services.ProduceCommand.PartitionBatches;
 import io.mlog.services.TopicService;
+import io.mlog.services.text.Redaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +101,7 @@ final class ProduceAnswer {
             Optional<String> name = name(topic);
             Optional<Refusal> refusal =
                     ofAll.isPresent() || name.isEmpty() ? ofAll : denied(name.get());
+            long bytesBefore = sizeBytes;
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionProduceResponse entry =
                         new PartitionProduceResponse().setIndex(partition.index());
@@ -108,6 +110,7 @@ final class ProduceAnswer {
                         refusal.isPresent() ? refusal : refusal(topic, name, partition);
                 if (refused.isPresent()) {
                     refuse(entry, refused.get());
+                    call.failed(name.orElse(""), refused.get().code());
                 } else {
                     waiting.add(entry);
                     sizeBytes += partition.records().sizeInBytes();
@@ -117,6 +120,11 @@ final class ProduceAnswer {
                                     ((MemoryRecords) partition.records()).buffer(),
                                     limits.maxBatchesPerPartition()));
                 }
+            }
+            // Counting an unknown name would let one client fill the table.
+            if (sizeBytes > bytesBefore
+                    && topics.metadata().topicsByName().containsKey(name.orElseThrow())) {
+                call.connection().activity().produced(name.orElseThrow(), sizeBytes - bytesBefore);
             }
         }
         response.setResponses(entries);
@@ -235,7 +243,16 @@ final class ProduceAnswer {
                 .setLogStartOffset(result.logStartOffset());
         if (result.error() != ErrorCode.NONE) {
             entry.setRecordErrors(recordErrors(result));
-            remember(result.partition() + ": " + result.error() + ": " + result.message());
+            call.failed(result.partition().topic(), result.error().kafkaCode());
+            String reason = String.valueOf(result.message());
+            remember(
+                    result.partition()
+                            + ": "
+                            + result.error()
+                            + ": "
+                            + (result.error() == ErrorCode.INVALID_RECORD
+                                    ? Redaction.sensitive(reason)
+                                    : reason));
         }
         if (result.error() == ErrorCode.NOT_LEADER) {
             topics.metadata()

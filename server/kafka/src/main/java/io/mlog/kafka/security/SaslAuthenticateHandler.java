@@ -53,6 +53,8 @@ public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticat
      * without an error only when the connection closes.
      */
     private static void reject(Refusal refusal, Call call) {
+        call.identify();
+        call.failed("", refusal.code());
         if (refusal.code() == ErrorCode.REQUEST_TIMED_OUT.kafkaCode()) {
             call.close(refusal.message());
         } else {

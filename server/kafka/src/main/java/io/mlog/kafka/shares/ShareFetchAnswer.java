@@ -46,8 +46,10 @@ final class ShareFetchAnswer {
         for (PartitionKey key : wanted) {
             try {
                 readable.add(share.resolve(key));
+                call.connection().activity().consumed(readable.getLast().topic(), 0);
             } catch (MlogException e) {
                 entry(key).setErrorCode(fetchError(e.code())).setErrorMessage(e.reason());
+                call.failed("", e.code().kafkaCode());
             }
         }
         return readable;
@@ -97,6 +99,10 @@ final class ShareFetchAnswer {
     private void add(AcquiredRecords result) {
         PartitionData entry = entry(share.keyOf(result.partition()));
         entry.setErrorCode(fetchError(result.error())).setErrorMessage(result.message());
+        call.failed(result.partition().topic(), result.error().kafkaCode());
+        call.connection()
+                .activity()
+                .consumed(result.partition().topic(), result.records().sizeBytes());
         if (result.records().sizeBytes() > 0) {
             entry.setRecords(new SliceRecords(result.records()));
         }

@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Samples;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
 import io.mlog.services.FindingReport;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The metrics and findings of the copies on this broker. Any thread; does not block. */
 final class CopyReport {
@@ -131,7 +133,11 @@ final class CopyReport {
             report.cluster(
                     FindingReport.Level.ADVICE,
                     FindingCause.LINK_NOT_COPYING,
-                    String.join(" ", sentences));
+                    String.join(" ", sentences),
+                    links.all().stream()
+                            .filter(Link::paused)
+                            .map(link -> resume(link.name()))
+                            .toArray(Remedy[]::new));
         }
     }
 
@@ -158,9 +164,18 @@ final class CopyReport {
                                 .formatted(
                                         linked.link(),
                                         stops.get(0).message(),
-                                        remedy(stops.get(0).cause(), linked.link(), topic)));
+                                        remedy(stops.get(0).cause(), linked.link(), topic)),
+                        // The other causes need a choice between two copies.
+                        Stream.of(StopCause.OTHER_CLUSTER, StopCause.INVALID_RECORDS)
+                                .filter(stops.get(0).cause()::equals)
+                                .map(_ -> resume(linked.link()))
+                                .toArray(Remedy[]::new));
             }
         }
+    }
+
+    private static Remedy resume(String link) {
+        return Remedy.of("link resume").with(link);
     }
 
     private static String remedy(StopCause cause, String link, String topic) {

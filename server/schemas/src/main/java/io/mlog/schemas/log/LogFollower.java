@@ -15,6 +15,7 @@ import io.mlog.schemas.state.Version;
 import io.mlog.services.FindingReport;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicLoads;
+import io.mlog.services.text.Redaction;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -255,7 +256,7 @@ public final class LogFollower {
                             "the schema registry skips the record at offset {} of {}: {}{}",
                             record.offset(),
                             log.topic(),
-                            malformed.getMessage(),
+                            Redaction.sensitive(String.valueOf(malformed.getMessage())),
                             unreadable == LOGGED_RECORDS
                                     ? "; further such records are not logged"
                                     : "");

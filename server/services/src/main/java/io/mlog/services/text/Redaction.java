@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 
 /**
  * Removes secrets and record contents from the log lines, findings and settings in a support
- * bundle. A new message that can quote a record or a credential needs a rule here.
+ * bundle. A new message that can quote a record or a credential marks that part with {@link
+ * #sensitive}.
  */
 public final class Redaction {
     /** Replaces the removed text. */
@@ -26,12 +27,17 @@ public final class Redaction {
                             "(?<![\\w.$])(?!"
                                     + SAFE_EXCEPTIONS
                                     + ")[a-z]++\\.[\\w.$]++(?<=Exception|Error): ",
-                            // Reported for acks=0, and for a dead letter that its topic rejects.
-                            "failed schema validation, ",
-                            "the schema registry skips the record at offset \\d+ of [\\w.-]+: ",
-                            "\\(first bytes ",
                             "(?i:password|secret|token|jaas\\.config)\"?\\s?=",
                             "(?i:authorization: (?:basic|bearer) )"));
+
+    /** A line that was shortened may lack the end of the mark. */
+    private static final Pattern MARKED = Pattern.compile("<<.*?(?:>>|\\z)", Pattern.DOTALL);
+
+    /**
+     * Brokers before 0.4.0 mark nothing, and one of their findings can quote a record after these
+     * words.
+     */
+    private static final String UNMARKED_RECORD = "failed schema validation, ";
 
     /** People sometimes type their password into the field for the user name. */
     private static final Pattern FAILED_LOGIN =
@@ -41,11 +47,26 @@ public final class Redaction {
 
     private Redaction() {}
 
+    /**
+     * Marks text that may quote a record or a credential. The log keeps it, and a support bundle
+     * does not.
+     */
+    public static String sensitive(String text) {
+        return "<<" + text.replaceAll(">(?=>|\\z)", "> ") + ">>";
+    }
+
+    /** As {@link #apply}, for a finding of a broker before 0.4.0. */
+    public static String ofOlderBroker(String text) {
+        int record = text.indexOf(UNMARKED_RECORD);
+        return apply(
+                record < 0 ? text : text.substring(0, record + UNMARKED_RECORD.length()) + MARK);
+    }
+
     /** Returns one log line, sentence or value without its sensitive parts. */
     public static String apply(String text) {
         String safe =
                 AFTER_URL_SCHEME
-                        .matcher(text)
+                        .matcher(MARKED.matcher(text).replaceAll(MARK))
                         .replaceAll(
                                 url -> Matcher.quoteReplacement(withoutCredentials(url.group())));
         safe = FAILED_LOGIN.matcher(safe).replaceAll(MARK);

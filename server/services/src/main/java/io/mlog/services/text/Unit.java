@@ -5,9 +5,11 @@ import io.mlog.model.MlogException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -80,6 +82,39 @@ public enum Unit {
         Map<String, String> plain = new LinkedHashMap<>();
         configs.forEach((name, value) -> plain.put(name, plain(name, value)));
         return plain;
+    }
+
+    /**
+     * Returns the value of a config, setting or quota in the largest unit that is exact, such as
+     * {@code 7d}. {@link #plain(String, String)} converts it back. Every other value is returned
+     * unchanged.
+     */
+    public static String exact(String name, String value) {
+        return of(name).filter(_ -> value.matches("[1-9]\\d{0,12}"))
+                .map(unit -> unit.exact(Long.parseLong(value)))
+                .orElse(value);
+    }
+
+    /** Applies {@link #exact(String, String)} to each config, and sorts them by name. */
+    public static Map<String, String> exact(Map<String, String> configs) {
+        Map<String, String> exact = new TreeMap<>();
+        configs.forEach((name, value) -> exact.put(name, exact(name, value)));
+        return exact;
+    }
+
+    private String exact(long amount) {
+        List<String> largestFirst =
+                switch (this) {
+                    case MILLISECONDS -> List.of("d", "h", "m", "s", "ms");
+                    case MINUTES -> List.of("d", "h", "m");
+                    case BYTES, BYTES_PER_SECOND ->
+                            List.of("TiB", "TB", "GiB", "GB", "MiB", "MB", "KiB", "KB");
+                };
+        return largestFirst.stream()
+                .filter(unit -> amount % parse(1 + unit) == 0)
+                .map(unit -> amount / parse(1 + unit) + unit)
+                .findFirst()
+                .orElse(Long.toString(amount));
     }
 
     /** The unit that the name of a config, setting or quota ends in. */

@@ -17,9 +17,8 @@ class RedactionTest {
                 "java.io.IOException: 403 from https://s3/a?X-Amz-Signature=PLANTED",
                 "\tjava.lang.NumberFormatException: For input string: \"PLANTED\"",
                 "java.io.IOException: com.fasterxml.jackson.core.JsonParseException: token 'PLANTED'",
-                "discarded, because 1 record failed schema validation, so it is rejected:\nPLANTED",
-                "the schema registry skips the record at offset 3 of _schemas: type PLANTED",
-                "unknown protocol (first bytes 0xPLANTED; this port supports Kafka)",
+                "discarded, because <<a record:\nPLANTED>>. To continue",
+                "a line that was shortened: <<PLANTED",
                 "PlainLoginModule required Password = \"two PLANTED words\";",
                 "Authorization: Bearer PLANTED",
                 "{\"who\":\"User:PLANTED\",\"from\":\"::1\",\"what\":\"login\",\"on\":\"wrong\"}"
@@ -45,5 +44,20 @@ class RedactionTest {
     void aUrlKeepsItsHostAndPath() {
         assertThat(Redaction.apply("cannot load https://a:b@idp/keys?k=v now"))
                 .isEqualTo("cannot load https://(redacted)@idp/keys?(redacted) now");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLANTED", "a>>PLANTED", "a>>>PLANTED>", "<<PLANTED>>"})
+    void markedTextCannotEndItsMark(String text) {
+        assertThat(Redaction.apply("before " + Redaction.sensitive(text) + " after"))
+                .isEqualTo("before (redacted) after");
+    }
+
+    @Test
+    void theWordingOfAnOlderBrokerIsStillRecognized() {
+        assertThat(
+                        Redaction.ofOlderBroker(
+                                "1 record failed schema validation, so it is rejected:\nPLANTED"))
+                .doesNotContain("PLANTED");
     }
 }

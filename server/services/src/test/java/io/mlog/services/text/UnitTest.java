@@ -62,4 +62,24 @@ final class UnitTest {
         assertThatThrownBy(() -> Unit.plain(name, typed))
                 .hasMessageContainingAll(name, "'" + typed + "'", reason);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, 604800000, 7d",
+        "retention.ms, 5400000, 90m",
+        "retention.ms, 1500, 1500ms",
+        "retention.ms, -1, -1",
+        "flush.ms, 0, 0",
+        "flush.ms, 9223372036854775807, 9223372036854775807",
+        "offsets-retention-minutes, 10080, 7d",
+        "segment.bytes, 1073741824, 1GiB",
+        "retention.bytes, 5000000000, 5GB",
+        "max.message.bytes, 1048588, 1048588",
+        "producer_byte_rate, 2048, 2KiB",
+        "min.insync.replicas, 1000, 1000"
+    })
+    void aConfigIsPrintedInItsLargestExactUnitAndReadBack(String name, String plain, String exact) {
+        assertThat(Unit.exact(name, plain)).isEqualTo(exact);
+        assertThat(Unit.plain(name, exact)).isEqualTo(plain);
+    }
 }

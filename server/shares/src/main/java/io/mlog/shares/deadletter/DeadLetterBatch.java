@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Builds one batch of dead letters, with the headers of Kafka 4.4, in the order of the offsets. */
+/**
+ * Builds one batch of dead letters, with the headers of Kafka 4.4 and the ID of the topic, in the
+ * order of the offsets.
+ */
 final class DeadLetterBatch implements CommittedReader.Visitor {
     /** A batch is complete at this size; its last record may be as large as the topic allows. */
     static final int ENOUGH_BYTES = 512 << 10;
@@ -190,7 +193,8 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
                 header("offset", nextOffset),
                 header("group", letters.group()),
                 header("delivery.count", current.deliveryCount()),
-                header("message", current.reason()));
+                header("message", current.reason()),
+                header("topic.id", letters.sourceId()));
     }
 
     private static RecordHeader header(String name, Object value) {

@@ -1,6 +1,7 @@
 package io.mlog.shares.deadletter;
 
 import io.mlog.core.access.UserGroups;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.KafkaErrors;
@@ -8,6 +9,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
+import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.RecordsCheck;
 import io.mlog.services.CommittedReader;
@@ -16,15 +18,15 @@ import io.mlog.services.NewTopic;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
+import io.mlog.services.QueueDefaults;
 import io.mlog.services.WorkMemory;
-import io.mlog.services.text.ShellWord;
+import io.mlog.services.text.Redaction;
 import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Leaders;
 import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -83,7 +85,10 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                         throw PERMANENT.contains(e.code())
                                 ? misconfigured(
                                         letters,
-                                        "does not accept them: " + e.reason(),
+                                        "does not accept them: "
+                                                + (e.code() == ErrorCode.INVALID_RECORD
+                                                        ? Redaction.sensitive(e.reason())
+                                                        : e.reason()),
                                         replaceCommand(letters))
                                 : e;
                     }
@@ -112,8 +117,12 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                             + (letters.waits()
                                     ? "for offset " + batch.nextOffset()
                                     : "even for the headers"),
-                    "mlog topic alter %s --config max.message.bytes=%d"
-                            .formatted(topic.name(), batch.sufficientBytes()));
+                    List.of(
+                            Remedy.of("topic alter")
+                                    .topic(topic.name())
+                                    .with(
+                                            "--config",
+                                            "max.message.bytes=" + batch.sufficientBytes())));
         }
         int partition = letters.source().partition() % topic.partitions().size();
         produce(new TopicPartition(topic.name(), partition), batch.build());
@@ -182,7 +191,7 @@ public final class DeadLetterTopics implements DeadLetterWriter {
             throw misconfigured(
                     letters,
                     "does not have the topic config " + ENABLE + "=true",
-                    enableCommand("alter", name));
+                    List.of(enableCommand("alter", name)));
         }
         return topic;
     }
@@ -196,9 +205,10 @@ public final class DeadLetterTopics implements DeadLetterWriter {
             throw misconfigured(
                     letters,
                     "does not exist, and dead-letter-auto-create is off",
-                    enableCommand("create", letters.topic()));
+                    List.of(enableCommand("create", letters.topic())));
         }
-        NewTopic topic = new NewTopic(letters.topic(), -1, -1, List.of(), Map.of(ENABLE, "true"));
+        NewTopic topic =
+                new NewTopic(letters.topic(), -1, -1, List.of(), QueueDefaults.DEAD_LETTER_TOPIC);
         return await(broker.topics().create(topic, false));
     }
 
@@ -248,29 +258,35 @@ public final class DeadLetterTopics implements DeadLetterWriter {
         }
     }
 
-    private static String enableCommand(String verb, String topic) {
-        return "mlog topic %s %s --config %s=true".formatted(verb, ShellWord.of(topic), ENABLE);
+    private static Remedy enableCommand(String verb, String topic) {
+        return Remedy.of("topic " + verb).topic(topic).with("--config", ENABLE + "=true");
     }
 
     /** Gives the group a new dead-letter topic. */
-    private String replaceCommand(DeadLetters letters) {
+    private List<Remedy> replaceCommand(DeadLetters letters) {
         String base = broker.deadLetterRules().get().prefix() + letters.source().topic();
         String name = base;
         for (int suffix = 2; broker.image().topic(name).isPresent(); suffix++) {
             name = base + "-" + suffix;
         }
-        return "%s && mlog config --group=%s --set errors.deadletterqueue.topic.name=%s"
-                .formatted(enableCommand("create", name), ShellWord.of(letters.group()), name);
+        return List.of(
+                enableCommand("create", name),
+                Remedy.of("config")
+                        .with(
+                                "--group=" + letters.group(),
+                                "--set",
+                                DeadLetterConfigs.TOPIC + "=" + name));
     }
 
-    private static MlogException misconfigured(DeadLetters letters, String what, String command) {
-        return new MlogException(
-                ErrorCode.INVALID_CONFIG,
+    private static UnusableTopicException misconfigured(
+            DeadLetters letters, String what, List<Remedy> remedies) {
+        return new UnusableTopicException(
                 "the dead-letter topic '"
                         + letters.topic()
                         + "' "
                         + what
-                        + (letters.waits() ? ". To continue, run " + command : ""));
+                        + (letters.waits() ? ". To continue, run " + Remedy.line(remedies) : ""),
+                remedies);
     }
 
     /** Blocks for a bounded time; throws {@link MlogException}. */

@@ -2,10 +2,11 @@ package io.mlog.shares.delivery;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.MlogException;
+import io.mlog.model.Remedy;
 import io.mlog.services.DeadLetterAccess;
 import io.mlog.services.LogSummary;
-import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.deadletter.DeadLetters;
+import io.mlog.shares.deadletter.UnusableTopicException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +100,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                         !context.totals().blocked.containsKey(lead));
         if (denial.isPresent()) {
             reportDeleted();
-            block(denial.get());
+            block(denial.get(), List.of());
             return;
         }
         DeadLetters letters =
@@ -167,11 +168,11 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     }
 
     private void failed(List<DeadLetters.Range> ranges, Throwable failure) {
-        if (failure instanceof MlogException known && DeadLetterWriter.isPermanent(known)) {
+        if (failure instanceof UnusableTopicException unusable) {
             if (settings.waitsForDeadLetters()) {
-                block(known.reason());
+                block(String.valueOf(unusable.getMessage()), unusable.remedies());
             } else {
-                discard(ranges, known.reason());
+                discard(ranges, String.valueOf(unusable.getMessage()));
             }
             return;
         }
@@ -183,10 +184,11 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
         context.after(RETRY_MS, this::writeNext);
     }
 
-    private void block(String reason) {
+    private void block(String reason, List<Remedy> remedies) {
         problem = "records wait for their dead letters, and delivery will stop";
         String inFull = problem + ", because " + reason;
-        if (context.totals().blocked.put(lead, inFull) == null) {
+        if (context.totals().blocked.put(lead, new DeliveryTotals.Blocked(inFull, remedies))
+                == null) {
             LOG.warn("{}: {}", lead, inFull);
         }
         context.after(BLOCKED_RETRY_MS, this::writeNext);

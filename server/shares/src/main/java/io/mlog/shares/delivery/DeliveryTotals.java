@@ -2,7 +2,9 @@ package io.mlog.shares.delivery;
 
 import io.mlog.metrics.Samples;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.services.FindingReport;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,28 +19,38 @@ final class DeliveryTotals {
     final AtomicLong deadLettered = new AtomicLong();
     final AtomicLong discarded = new AtomicLong();
 
+    record Blocked(String problem, List<Remedy> remedies) {}
+
     /** Why records wait for a dead-letter topic that an operator must repair. */
-    final Map<Lead, String> blocked = new ConcurrentHashMap<>();
+    final Map<Lead, Blocked> blocked = new ConcurrentHashMap<>();
 
     /** Which records cannot be read. */
     final Map<Lead, String> unreadable = new ConcurrentHashMap<>();
 
     void report(FindingReport report) {
-        report(report, FindingReport.Level.PROBLEM, FindingCause.DEAD_LETTERS_BLOCKED, blocked);
-        report(report, FindingReport.Level.PROBLEM, FindingCause.UNREADABLE_RECORDS, unreadable);
+        blocked.forEach((lead, why) ->
+                report(
+                        report,
+                        FindingCause.DEAD_LETTERS_BLOCKED,
+                        lead,
+                        why.problem(),
+                        why.remedies()));
+        unreadable.forEach((lead, problem) ->
+                report(report, FindingCause.UNREADABLE_RECORDS, lead, problem, List.of()));
     }
 
     private static void report(
             FindingReport report,
-            FindingReport.Level level,
             FindingCause cause,
-            Map<Lead, String> problems) {
-        problems.forEach((lead, problem) ->
-                report.group(
-                        level,
-                        cause,
-                        lead.key().group(),
-                        "%s: in %s, %s.".formatted(lead.key().group(), lead.partition(), problem)));
+            Lead lead,
+            String problem,
+            List<Remedy> remedies) {
+        report.group(
+                FindingReport.Level.PROBLEM,
+                cause,
+                lead.key().group(),
+                "%s: in %s, %s.".formatted(lead.key().group(), lead.partition(), problem),
+                remedies.toArray(Remedy[]::new));
     }
 
     void collect(Samples samples) {

@@ -4,8 +4,8 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.model.FindingCause;
+import io.mlog.model.Remedy;
 import io.mlog.services.FindingReport;
-import io.mlog.services.text.ShellWord;
 import io.mlog.shares.cluster.ShareContext;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -75,11 +75,13 @@ public final class MissedRecords {
     }
 
     public static void report(String group, MissedOffsets offsets, FindingReport report) {
+        Remedy accept = Remedy.of("group accept-loss").with("--group=" + group);
         report.group(
                 FindingReport.Level.WARNING,
                 FindingCause.DELETED_BEFORE_DELIVERY,
                 group,
-                "%s: records were deleted before they reached a worker or the dead-letter topic, beginning with %s. Raise the topic's retention, or add workers. To acknowledge the loss, run mlog group accept-loss --group=%s."
-                        .formatted(group, offsets, ShellWord.of(group)));
+                "%s: records were deleted before they reached a worker or the dead-letter topic, beginning with %s. Raise the topic's retention, or add workers. To acknowledge the loss, run %s."
+                        .formatted(group, offsets, accept),
+                accept);
     }
 }

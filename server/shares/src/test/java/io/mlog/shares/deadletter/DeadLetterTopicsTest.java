@@ -192,7 +192,9 @@ class DeadLetterTopicsTest {
         broker.topic("dlq.tiny", 1, 1, 0, Map.of(ENABLE, "true", "max.message.bytes", "10"));
         topic = name;
 
-        assertThat(failure()).matches(DeadLetterWriter::isPermanent).hasMessageContaining(cause);
+        assertThat(failure())
+                .isInstanceOf(UnusableTopicException.class)
+                .hasMessageContaining(cause);
         assertThat(records.produced).isEmpty();
     }
 
@@ -219,19 +221,19 @@ class DeadLetterTopicsTest {
         log.append(1);
         records.produceError = error;
 
-        assertThat(DeadLetterWriter.isPermanent(failure())).isEqualTo(permanent);
+        assertThat(failure() instanceof UnusableTopicException).isEqualTo(permanent);
     }
 
     @Test
     void aSourceThatCannotBeReadYetIsATemporaryError() {
-        assertThat(failure().code()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
+        assertThat(((MlogException) failure()).code()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
         log.error = ErrorCode.NOT_LEADER;
-        assertThat(failure().code()).isEqualTo(ErrorCode.NOT_LEADER);
+        assertThat(((MlogException) failure()).code()).isEqualTo(ErrorCode.NOT_LEADER);
         assertThat(records.produced).isEmpty();
     }
 
-    private MlogException failure() {
-        return (MlogException) write(!topic.equals("dlq.tiny"), 0, 0).exceptionNow();
+    private Throwable failure() {
+        return write(!topic.equals("dlq.tiny"), 0, 0).exceptionNow();
     }
 
     /** The offsets are pairs of a first and a last one. */

@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.services.Timer;
 import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.deadletter.DeadLetters;
+import io.mlog.shares.deadletter.UnusableTopicException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,9 @@ final class FakeDeadLetters implements DeadLetterWriter {
 
     private long writeNow(DeadLetters letters) {
         ErrorCode code = error.get();
+        if (code == ErrorCode.INVALID_CONFIG) {
+            throw new UnusableTopicException("failed by the test", List.of());
+        }
         if (code != ErrorCode.NONE) {
             throw new MlogException(code, "failed by the test");
         }

@@ -33,6 +33,13 @@ public final class TopicConfigs {
     /** What happens to old records: deletion or compaction. */
     public static final String CLEANUP_POLICY = "cleanup.policy";
 
+    /**
+     * From metadata version 12 on, a further entry of a topic's configs that clients do not see. It
+     * equals the stored {@code cleanup.policy} if the topic got that value from the brokers'
+     * default.
+     */
+    public static final String INHERITED_POLICY = "cleanup.policy.inherited";
+
     /** How long a tombstone stays. */
     public static final String DELETE_RETENTION_MS = "delete.retention.ms";
 

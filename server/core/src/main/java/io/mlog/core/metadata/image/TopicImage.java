@@ -4,6 +4,7 @@ import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,5 +69,12 @@ public record TopicImage(
     private @Nullable String valueOf(String config) {
         String own = configs.get(config);
         return own != null ? own : inherited.get(config);
+    }
+
+    /** The configs without the entry that only brokers see. */
+    public Map<String, String> visibleConfigs() {
+        Map<String, String> visible = new TreeMap<>(configs);
+        visible.remove(TopicConfigs.INHERITED_POLICY);
+        return visible;
     }
 }
