@@ -40,6 +40,7 @@ import io.mlog.cli.terminal.Version;
 import io.mlog.cli.terminal.VersionCommand;
 import io.mlog.cli.terminal.Words;
 import io.mlog.cli.terminal.WrongUsage;
+import io.mlog.cli.top.ClientsCommand;
 import io.mlog.cli.top.TopCommand;
 import io.mlog.cli.topic.TopicCommand;
 import io.mlog.cli.train.TrainCommand;
@@ -108,6 +109,7 @@ public final class Mlog {
                     QuotaCommand.tree(),
                     CommandTree.of(WhyCommand.class),
                     CommandTree.of(TopCommand.class),
+                    CommandTree.of(ClientsCommand.class),
                     CommandTree.of(SupportBundleCommand.class),
                     CommandTree.of(BenchCommand.class),
                     CommandTree.of(DumpCommand.class),

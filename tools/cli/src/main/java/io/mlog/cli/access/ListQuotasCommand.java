@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.ListQuotas;
+import io.mlog.services.text.Unit;
 import java.math.BigDecimal;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -35,7 +36,11 @@ final class ListQuotasCommand implements Callable<Integer> {
                                         quota.entity().user(),
                                         quota.entity().clientId(),
                                         key.kafkaName(),
-                                        plain(value)));
+                                        output.isJson()
+                                                ? plain(value)
+                                                : Unit.exact(
+                                                        key.kafkaName(),
+                                                        plain(value).toPlainString())));
             }
         }
         listing.print(spec, output, "no quotas");

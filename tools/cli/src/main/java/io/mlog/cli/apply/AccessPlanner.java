@@ -43,7 +43,7 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
                     ConfigDiff.of(
                             limits,
                             wanted.configs(),
-                            _ -> plan.removes(file.prefixes().cover(entity)));
+                            _ -> plan.removes(file.prefixes(Manifest.QUOTAS).cover(entity)));
             if (!diff.edits().isEmpty()) {
                 plan.add(
                         Plan.Stage.QUOTAS,
@@ -81,7 +81,7 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
         for (Acl acl : listed.acls()) {
             if (file.declares(Manifest.ACLS)
                     && !file.acls().containsKey(acl)
-                    && plan.removes(file.prefixes().cover(acl))) {
+                    && plan.removes(file.prefixes(Manifest.ACLS).cover(acl))) {
                 remove.add(acl);
                 after.remove(acl);
             }
@@ -96,7 +96,8 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
                 members.stream()
                         .filter(each ->
                                 file.declares(Manifest.ROLES) && !file.members().containsKey(each))
-                        .filter(each -> plan.removes(file.prefixes().cover(each.role())))
+                        .filter(each ->
+                                plan.removes(file.prefixes(Manifest.ROLES).cover(each.role())))
                         .toList();
         membersAfter.addAll(joining);
         leaving.forEach(membersAfter::remove);

@@ -14,9 +14,15 @@ import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ListResources;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -24,21 +30,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Makes a cluster match a YAML file. */
+/** Makes a cluster match YAML files. */
 @Command(
         name = "apply",
-        description = "Make topics, configs, ACLs, roles, quotas and schemas match a YAML file.",
+        description = "Make topics, configs, ACLs, roles, quotas and schemas match YAML files.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog export --prefix shop. > shop.yaml",
             "  mlog apply -f shop.yaml --dry-run",
-            "  mlog apply -f shop.yaml --prune"
+            "  mlog apply -f shop.yaml --prune",
+            "  mlog apply -f deploy/ -f shared.yaml --check"
         })
 public final class ApplyCommand implements Callable<Integer> {
     private static final String STDIN = "-";
+    private static final int EXIT_DRIFT = 3;
     private static final String UNCHANGED = "nothing was changed";
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -49,8 +58,20 @@ public final class ApplyCommand implements Callable<Integer> {
             names = {"-f", "--file"},
             required = true,
             paramLabel = "FILE",
-            description = "File in the format of 'mlog export', or - for standard input.")
-    private String file = STDIN;
+            description =
+                    "File in the format of 'mlog export', a directory of *.yaml and *.yml files, or - for standard input. Can be repeated.")
+    private List<String> files = new ArrayList<>();
+
+    @Option(
+            names = "--check",
+            description = "As --dry-run, but exit with 3 if a change is planned.")
+    private boolean check;
+
+    @Option(
+            names = "--max-replication-factor",
+            paramLabel = "N",
+            description = "Lower higher replication factors to N, for a small cluster.")
+    private Optional<Integer> maxReplicas = Optional.empty();
 
     @Option(
             names = "--dry-run",
@@ -66,14 +87,13 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        TextFile reader = new TextFile("YAML file", YamlReader.MAX_BYTES);
-        String text =
-                file.equals(STDIN)
-                        ? reader.read(System.in, "standard input")
-                        : reader.read(Path.of(file));
+        if (maxReplicas.orElse(1) < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--max-replication-factor must be at least 1");
+        }
         Problems problems = new Problems();
-        Manifest manifest = new ManifestReader(Path.of(file), problems).read(text);
-        if (prune && problems.isEmpty() && manifest.prefixes().all().isEmpty()) {
+        Manifest manifest = read(problems);
+        if (prune && problems.isEmpty() && manifest.prefixes(Manifest.PREFIXES).all().isEmpty()) {
             problems.add(
                     manifest.lineOf(Manifest.PREFIXES),
                     "--prune needs the names that the file owns: check that the file is complete, and end it with a line such as 'prefixes: [shop.]', or 'prefixes: [\"\"]' for all names");
@@ -85,6 +105,48 @@ public final class ApplyCommand implements Callable<Integer> {
             return apply(manifest, admin, problems);
         } catch (MlogException e) {
             throw Resources.explained(e);
+        }
+    }
+
+    private Manifest read(Problems problems) throws IOException {
+        TextFile yaml = new TextFile("YAML file", YamlReader.MAX_BYTES);
+        ManifestReader reader = new ManifestReader(problems, maxReplicas.orElse(Integer.MAX_VALUE));
+        Set<Path> seen = new HashSet<>();
+        for (String file : files) {
+            if (file.equals(STDIN)) {
+                reader.read(
+                        Path.of(file), "standard input", yaml.read(System.in, "standard input"));
+                continue;
+            }
+            for (Path each : filesAt(Path.of(file))) {
+                if (seen.add(each.toAbsolutePath().normalize())) {
+                    reader.read(each, each.toString(), yaml.read(each));
+                }
+            }
+        }
+        return reader.manifest();
+    }
+
+    /** Includes subdirectories, because {@code --prune} deletes what a skipped file declares. */
+    private static List<Path> filesAt(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return List.of(path);
+        }
+        try (Stream<Path> all = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
+            List<Path> found =
+                    all.filter(each ->
+                                    each.toString().matches("(?is).*\\.ya?ml")
+                                            && !Files.isDirectory(each))
+                            .filter(each -> !("/" + path.relativize(each)).contains("/."))
+                            .sorted()
+                            .toList();
+            if (found.isEmpty()) {
+                throw new IOException(
+                        "the directory " + path + " has no file named *.yaml or *.yml");
+            }
+            return found;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
@@ -112,10 +174,10 @@ public final class ApplyCommand implements Callable<Integer> {
         (notices.isEmpty() && !effects.isEmpty() ? plan.lines(preview.orElseThrow()) : plan.lines())
                 .forEach(out::println);
         String changes = Plural.of(plan.size(), "change");
-        if (plan.size() == 0 || dryRun) {
+        if (plan.size() == 0 || dryRun || check) {
             confirmation.warn(notices);
             out.println(plan.size() == 0 ? "no changes" : "dry run: " + changes + " planned");
-            return 0;
+            return check && plan.size() > 0 ? EXIT_DRIFT : 0;
         }
         if (plan.needsConfirmation() || !notices.isEmpty()) {
             if (!(notices.isEmpty()
@@ -175,11 +237,13 @@ public final class ApplyCommand implements Callable<Integer> {
 
     private Plan plan(Manifest manifest, AdminClient admin, Problems problems) {
         Plan plan = new Plan(problems, prune);
+        Resources groups = Resources.read(admin, ListResources.Kind.GROUP);
         new TopicPlanner(
                         manifest,
                         plan,
                         Resources.read(admin, ListResources.Kind.TOPIC),
-                        Resources.read(admin, ListResources.Kind.CLUSTER))
+                        Resources.read(admin, ListResources.Kind.CLUSTER),
+                        groups)
                 .plan();
         BiConsumer<String, Runnable> section =
                 (name, planner) -> {
@@ -188,7 +252,8 @@ public final class ApplyCommand implements Callable<Integer> {
                     }
                 };
         AccessPlanner access = new AccessPlanner(manifest, plan, admin);
-        section.accept(Manifest.GROUPS, new GroupPlanner(manifest, plan, admin)::planConfigs);
+        section.accept(
+                Manifest.GROUPS, new GroupPlanner(manifest, plan, groups, admin)::planConfigs);
         section.accept(
                 manifest.declares(Manifest.SCHEMAS)
                         ? Manifest.SCHEMAS
@@ -203,7 +268,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
     private int fail(Problems problems, String outcome) {
         PrintWriter err = spec.commandLine().getErr();
-        problems.lines(file.equals(STDIN) ? "standard input" : file).forEach(err::println);
+        problems.lines().forEach(err::println);
         err.println(spec.qualifiedName() + ": " + outcome);
         return 1;
     }

@@ -1,6 +1,7 @@
 package io.mlog.cli.apply;
 
 import io.mlog.services.RecordLoss;
+import io.mlog.services.text.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,13 +61,13 @@ record ConfigDiff(Map<String, String> before, SortedMap<String, Optional<String>
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         edits.forEach((name, value) -> {
-            String old = before.get(name);
+            String old = before.containsKey(name) ? Unit.exact(name, before.get(name)) : null;
             if (value.isEmpty()) {
                 lines.add("- " + name + ": " + old);
             } else if (old == null) {
-                lines.add("+ " + name + ": " + value.get());
+                lines.add("+ " + name + ": " + Unit.exact(name, value.get()));
             } else {
-                lines.add("~ " + name + ": " + old + " -> " + value.get());
+                lines.add("~ " + name + ": " + old + " -> " + Unit.exact(name, value.get()));
             }
         });
         return lines;

@@ -3,6 +3,7 @@ package io.mlog.cli.apply;
 import io.mlog.client.AdminClient;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Unavailable;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -15,15 +16,18 @@ import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListResources;
 import io.mlog.protocol.ListResources.Resource;
+import io.mlog.services.text.Unit;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Describes a cluster in the form that {@link ManifestReader} reads, in a stable order. One use.
@@ -42,7 +46,7 @@ final class Export {
     Export(AdminClient admin, List<String> requested, Consumer<String> warnings) {
         this.admin = admin;
         this.requested = requested;
-        this.prefixes = new Prefixes(requested.isEmpty() ? List.of("") : requested);
+        this.prefixes = new Prefixes(requested.isEmpty() ? List.of("") : requested, List.of());
         this.warnings = warnings;
     }
 
@@ -52,7 +56,7 @@ final class Export {
         if (prefixes.coverCluster()) {
             settings();
         }
-        document.put(Manifest.TOPICS, topics(topics));
+        document.put(Manifest.TOPICS, topics(topics, deadLetterTopics(groups)));
         document.put(Manifest.GROUPS, groups(groups));
         ifAvailable(
                 Manifest.SCHEMAS,
@@ -88,10 +92,19 @@ final class Export {
         }
     }
 
-    private Map<String, Object> topics(Resources all) {
+    /** A queue stalls without its dead-letter topic, whose name rarely has the queue's prefix. */
+    private Set<String> deadLetterTopics(Resources groups) {
+        return groups.byName().values().stream()
+                .filter(group -> prefixes.cover(group.name()))
+                .flatMap(group -> new DeadLetterConfigs(group.configs()).topic().stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Map<String, Object> topics(Resources all, Set<String> needed) {
         Map<String, Object> topics = new TreeMap<>();
         for (Resource topic : all.byName().values()) {
-            if (topic.internal() || !prefixes.cover(topic.name())) {
+            if (topic.internal()
+                    || !(prefixes.cover(topic.name()) || needed.contains(topic.name()))) {
                 continue;
             }
             if (topic.unknownConfigs()) {
@@ -219,10 +232,11 @@ final class Export {
         return Principals.isWellFormed(user) ? Principals.ofUser(user) : user;
     }
 
-    /** Numbers and booleans need no quotes. */
+    /** Adds units. Numbers and booleans need no quotes. */
     private static Map<String, Object> typed(Map<String, String> configs) {
-        Map<String, Object> values = new TreeMap<>(configs);
-        configs.forEach((name, text) -> {
+        Map<String, String> exact = Unit.exact(configs);
+        Map<String, Object> values = new TreeMap<>(exact);
+        exact.forEach((name, text) -> {
             if (NUMBER.matcher(text).matches()) {
                 values.put(name, new BigDecimal(text));
             } else if (text.equals("true") || text.equals("false")) {

@@ -5,16 +5,15 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.AlterResources.Action;
 import io.mlog.protocol.AlterResources.Change;
-import io.mlog.protocol.ListResources;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** Plans the configs of groups. It never deletes a group or its offsets. */
-record GroupPlanner(Manifest file, Plan plan, AdminClient admin) {
+record GroupPlanner(Manifest file, Plan plan, Resources groups, AdminClient admin) {
     void planConfigs() {
-        Resources groups = Resources.read(admin, ListResources.Kind.GROUP);
+
         Set<String> names = new LinkedHashSet<>(file.groups().keySet());
         names.addAll(groups.byName().keySet());
         Manifest.Configured absent =
@@ -25,7 +24,7 @@ record GroupPlanner(Manifest file, Plan plan, AdminClient admin) {
                     ConfigDiff.of(
                             groups.configsOf(name),
                             wanted.configs(),
-                            _ -> plan.removes(file.prefixes().cover(name)));
+                            _ -> plan.removes(file.prefixes(Manifest.GROUPS).cover(name)));
             if (diff.edits().isEmpty()) {
                 continue;
             }

@@ -56,11 +56,12 @@ public record LossCheck(AdminClient admin) {
                 () -> ofSettings(node, settings));
     }
 
-    /** The warnings for the deletion of a topic; empty if the broker is going to reject it. */
-    public List<String> ofDeletion(String topic, boolean permanently) {
+    /** The warnings for the deletion of topics; empty if the broker is going to reject it. */
+    public List<String> ofDeletion(List<String> topics, boolean permanently) {
         return previewOr(
-                PreviewChanges.Request.ofDeletion(topic, permanently),
-                "topic " + topic,
+                new PreviewChanges.Request(
+                        topics, permanently, List.of(), List.of(), Map.of(), Optional.empty()),
+                "topic " + String.join(", ", topics),
                 () -> List.of("all its records are deleted"));
     }
 

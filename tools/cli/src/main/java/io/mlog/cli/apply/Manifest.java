@@ -13,17 +13,19 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * What a file declares. Config values have no units.
+ * What the files declare. Config values have no units.
  *
  * @param sections the line of each top-level key; only these kinds can be pruned
  * @param cluster the ID or name of the only cluster that may apply the file
+ * @param owned for each section, the prefixes of the files that have that section
  * @param acls the line of each ACL
  * @param members the line of each member of a role
  */
 record Manifest(
         Map<String, Integer> sections,
         Optional<String> cluster,
-        Prefixes prefixes,
+        Map<String, List<String>> owned,
+        List<String> excluded,
         Map<String, Value> settings,
         Map<String, Topic> topics,
         Map<String, Configured> groups,
@@ -34,6 +36,7 @@ record Manifest(
         Map<String, Subject> subjects) {
     static final String CLUSTER = "cluster";
     static final String PREFIXES = "prefixes";
+    static final String EXCLUDE = "exclude";
     static final String SETTINGS = "settings";
     static final String TOPICS = "topics";
     static final String GROUPS = "groups";
@@ -54,7 +57,15 @@ record Manifest(
             int line,
             OptionalInt partitions,
             OptionalInt replicationFactor,
-            Map<String, Value> configs) {}
+            int maxReplicas,
+            Map<String, Value> configs) {
+        /** The replication factor of a new topic. */
+        OptionalInt cappedReplicas() {
+            return replicationFactor.stream()
+                    .map(count -> Math.min(count, maxReplicas))
+                    .findFirst();
+        }
+    }
 
     record Configured(int line, Map<String, Value> configs) {}
 
@@ -65,8 +76,14 @@ record Manifest(
      * subject's list.
      *
      * @param unchecked whether it is registered without a compatibility check
+     * @param fingerprints by the name of a reference; a fingerprint replaces the version number
      */
-    record Version(int line, Schema schema, boolean unchecked) {}
+    record Version(int line, Schema schema, boolean unchecked, Map<String, String> fingerprints) {}
+
+    /** The names that {@code --prune} can remove from a section. */
+    Prefixes prefixes(String section) {
+        return new Prefixes(owned.getOrDefault(section, List.of()), excluded);
+    }
 
     boolean declares(String section) {
         return sections.containsKey(section);

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads a {@link Manifest}, with every check that needs no cluster. An entry with an error is left
- * out. One use.
+ * Reads files into one {@link Manifest}, with every check that needs no cluster. An entry with an
+ * error is left out. One use.
  */
 final class ManifestReader {
     private static final List<String> LEVELS =
@@ -43,7 +43,13 @@ final class ManifestReader {
                     "FULL",
                     "FULL_TRANSITIVE");
 
-    private final Path file;
+    private final int maxReplicas;
+    private final Map<String, List<String>> owned = new HashMap<>();
+    private final List<String> excluded = new ArrayList<>();
+
+    /** The line of each resource, to reject a second declaration. */
+    private final Map<String, Integer> declared = new HashMap<>();
+
     private final Problems problems;
     private final Map<String, Integer> sections = new HashMap<>();
     private final List<String> prefixes = new ArrayList<>();
@@ -58,18 +64,29 @@ final class ManifestReader {
     private Optional<String> cluster = Optional.empty();
     private Optional<String> schemaCompatibility = Optional.empty();
 
-    /** The paths of schema files start at the directory of {@code file}. */
-    ManifestReader(Path file, Problems problems) {
-        this.file = file;
+    private Path file = Path.of("");
+
+    /** Higher replication factors are lowered to {@code maxReplicas}. */
+    ManifestReader(Problems problems, int maxReplicas) {
         this.problems = problems;
+        this.maxReplicas = maxReplicas;
     }
 
-    Manifest read(String text) {
+    /** Adds a file. The paths of its schema files start at its directory. */
+    void read(Path path, String name, String text) {
+        file = path;
+        prefixes.clear();
+        int firstLine = problems.addFile(name, text);
         problems.check(
-                1,
+                firstLine,
                 () -> {
-                    Yaml root = YamlReader.read(text);
+                    Yaml root = YamlReader.read(text, firstLine);
                     each(root.entries().values(), this::section);
+                    root.entries()
+                            .keySet()
+                            .forEach(section ->
+                                    owned.computeIfAbsent(section, _ -> new ArrayList<>())
+                                            .addAll(prefixes));
                     root.allowOnly(
                             Manifest.CLUSTER,
                             Manifest.SETTINGS,
@@ -80,12 +97,17 @@ final class ManifestReader {
                             Manifest.QUOTAS,
                             Manifest.ROLES,
                             Manifest.ACLS,
+                            Manifest.EXCLUDE,
                             Manifest.PREFIXES);
                 });
+    }
+
+    Manifest manifest() {
         return new Manifest(
                 sections,
                 cluster,
-                new Prefixes(prefixes),
+                owned,
+                excluded,
                 settings,
                 topics,
                 groups,
@@ -97,19 +119,23 @@ final class ManifestReader {
     }
 
     private void section(Yaml section) {
-        sections.put(section.key(), section.line());
+        sections.putIfAbsent(section.key(), section.line());
         switch (section.key()) {
             case Manifest.CLUSTER -> cluster(section);
             case Manifest.PREFIXES -> each(section.items(), this::prefix);
-            case Manifest.SETTINGS ->
-                    settings.putAll(configs(section.entries().values(), ConfigValues::ofSetting));
+            case Manifest.EXCLUDE -> each(section.items(), name -> excluded.add(name.text()));
+            case Manifest.SETTINGS -> {
+                each(section.entries().values(), setting -> declare("setting", setting));
+                settings.putAll(configs(section.entries().values(), ConfigValues::ofSetting));
+            }
             case Manifest.TOPICS -> each(section.entries().values(), this::topic);
             case Manifest.GROUPS -> each(section.entries().values(), this::group);
             case Manifest.QUOTAS -> each(section.items(), this::quota);
             case Manifest.ROLES -> each(section.entries().values(), this::role);
             case Manifest.ACLS -> each(section.items(), this::acl);
             case Manifest.SCHEMA_COMPATIBILITY ->
-                    schemaCompatibility = Optional.of(section.oneOf(LEVELS));
+                    schemaCompatibility =
+                            agreed(schemaCompatibility, section, section.oneOf(LEVELS));
             case Manifest.SCHEMAS -> each(section.entries().values(), this::subject);
             default -> {}
         }
@@ -120,7 +146,25 @@ final class ManifestReader {
         if (name.text().isBlank()) {
             throw name.invalid("'cluster' is empty: write the ID or the name of the cluster");
         }
-        cluster = Optional.of(name.text().strip());
+        cluster = agreed(cluster, name, name.text().strip());
+    }
+
+    private static Optional<String> agreed(Optional<String> earlier, Yaml entry, String value) {
+        if (!earlier.orElse(value).equals(value)) {
+            throw entry.invalid(
+                    "'%s' is '%s' here, but '%s' in another file"
+                            .formatted(entry.key(), value, earlier.get()));
+        }
+        return Optional.of(value);
+    }
+
+    private void declare(String kind, Yaml entry) {
+        Integer earlier = declared.putIfAbsent(kind + " " + entry.key(), entry.line());
+        if (earlier != null) {
+            throw entry.invalid(
+                    "%s '%s' is already declared at %s"
+                            .formatted(kind, entry.key(), problems.location(earlier)));
+        }
     }
 
     private void prefix(Yaml prefix) {
@@ -133,6 +177,7 @@ final class ManifestReader {
 
     private void topic(Yaml topic) {
         TopicName.check(topic.key());
+        declare("topic", topic);
         topic.allowOnly("partitions", "replication-factor", "configs");
         Map<String, Manifest.Value> configs = configsOf(topic, ConfigValues::ofTopic);
         topics.put(
@@ -141,6 +186,7 @@ final class ManifestReader {
                         topic.line(),
                         number(topic, "partitions"),
                         number(topic, "replication-factor"),
+                        maxReplicas,
                         configs));
     }
 
@@ -148,6 +194,7 @@ final class ManifestReader {
         if (group.key().isEmpty()) {
             throw group.invalid("the group name is empty");
         }
+        declare("group", group);
         group.allowOnly("configs");
         groups.put(
                 group.key(), new Manifest.Configured(group.line(), configsOf(group, Unit::plain)));
@@ -173,8 +220,8 @@ final class ManifestReader {
                                 quota.line(), configs(limits, ConfigValues::ofQuota)));
         if (earlier != null) {
             throw quota.invalid(
-                    "the quota of %s is already declared at line %d"
-                            .formatted(entity, earlier.line()));
+                    "the quota of %s is already declared at %s"
+                            .formatted(entity, problems.location(earlier.line())));
         }
     }
 
@@ -252,6 +299,7 @@ final class ManifestReader {
                     "'%s' is not a subject name: write NAME or :.CONTEXT:NAME"
                             .formatted(subject.key()));
         }
+        declare("subject", subject);
         subject.allowOnly("compatibility", "versions");
         List<Manifest.Version> versions =
                 subject.require("versions").items().stream().map(this::version).toList();
@@ -272,8 +320,12 @@ final class ManifestReader {
             throw version.invalid("a version needs either 'schema' or 'file'");
         }
         List<Schema.Reference> references = new ArrayList<>();
+        Map<String, String> fingerprints = new HashMap<>();
         for (Yaml each : version.find("references").map(Yaml::items).orElse(List.of())) {
-            each.allowOnly("name", "subject", "version");
+            each.allowOnly("name", "subject", "version", "fingerprint");
+            each.find("fingerprint")
+                    .ifPresent(
+                            value -> fingerprints.put(each.require("name").text(), value.text()));
             references.add(
                     new Schema.Reference(
                             each.require("name").text(),
@@ -286,11 +338,17 @@ final class ManifestReader {
                         .orElseGet(() -> schemaText(version.require("schema")));
         return new Manifest.Version(
                 version.line(),
-                new Schema(
-                        version.require("type").oneOf(List.of("AVRO", "PROTOBUF", "JSON")),
-                        references,
-                        text),
-                version.flag("unchecked"));
+                new Schema(schemaType(version), references, text),
+                version.flag("unchecked"),
+                fingerprints);
+    }
+
+    private static String schemaType(Yaml version) {
+        return version.find("file")
+                .filter(_ -> version.find("type").isEmpty())
+                .flatMap(name -> Schema.typeOfFile(name.text()))
+                .orElseGet(
+                        () -> version.require("type").oneOf(List.of("AVRO", "PROTOBUF", "JSON")));
     }
 
     private static String schemaText(Yaml schema) {

@@ -107,6 +107,13 @@ final class Plan {
         checks.add(new Request(line, resource, change));
     }
 
+    /** Explains why {@code --prune} leaves something that the file lacks. */
+    void keeps(String resource, String why) {
+        if (prune) {
+            note(resource + " is not pruned, because " + why);
+        }
+    }
+
     void note(String text) {
         notes.add(text);
     }

@@ -6,14 +6,21 @@ import io.mlog.model.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The errors in a file, collected so that one run reports all of them. */
+/**
+ * The errors in files, collected so that one run reports all of them. Lines are counted through all
+ * files, so that a number also identifies its file.
+ */
 final class Problems {
     private static final int MAX_SHOWN = 50;
     private static final int MAX_CHARS = 2000;
 
     private final List<Invalid> found = new ArrayList<>();
+    private final NavigableMap<Integer, String> filesByFirstLine = new TreeMap<>();
+    private int nextLine = 1;
 
     /** An error at a line, counted from 1. */
     static final class Invalid extends RuntimeException {
@@ -31,6 +38,21 @@ final class Problems {
                     false);
             this.line = line;
         }
+    }
+
+    /** Adds a file, and returns the number of its first line. */
+    int addFile(String name, String text) {
+        int first = nextLine;
+        filesByFirstLine.put(first, name);
+        // The parser reports the end of a file on a further line.
+        nextLine += Math.toIntExact(text.lines().count()) + 2;
+        return first;
+    }
+
+    /** A line as {@code FILE:LINE}. */
+    String location(int line) {
+        var file = filesByFirstLine.floorEntry(line);
+        return file.getValue() + ":" + (line - file.getKey() + 1);
     }
 
     void add(int line, String message) {
@@ -56,12 +78,11 @@ final class Problems {
     }
 
     /** The errors as {@code FILE:LINE: message}, in the order of the file. */
-    List<String> lines(String file) {
+    List<String> lines() {
         List<String> all =
                 found.stream()
                         .sorted(Comparator.comparingInt(each -> each.line))
-                        .map(each ->
-                                Printable.line(file + ":" + each.line + ": " + each.getMessage()))
+                        .map(each -> Printable.line(location(each.line) + ": " + each.getMessage()))
                         .distinct()
                         .toList();
         return all.size() <= MAX_SHOWN

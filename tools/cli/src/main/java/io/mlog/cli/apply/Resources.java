@@ -11,9 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** All pages of {@link ListResources} for one kind. */
-record Resources(
+public record Resources(
         SortedMap<String, Resource> byName, Map<String, String> defaults, boolean restricted) {
-    static Resources read(AdminClient admin, ListResources.Kind kind) {
+    public static Resources read(AdminClient admin, ListResources.Kind kind) {
         SortedMap<String, Resource> all = new TreeMap<>();
         ListResources.Response page;
         do {
@@ -27,7 +27,7 @@ record Resources(
         return new Resources(all, page.defaults(), page.restricted());
     }
 
-    Map<String, String> configsOf(String name) {
+    public Map<String, String> configsOf(String name) {
         Resource resource = byName.get(name);
         return resource == null ? Map.of() : resource.configs();
     }

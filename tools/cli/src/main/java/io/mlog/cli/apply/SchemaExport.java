@@ -85,22 +85,17 @@ final class SchemaExport {
 
     private Map<String, Object> reference(String referrer, Schema.Reference reference) {
         String target = SchemaVersion.targetOf(referrer, reference);
-        int version =
-                prefixes.cover(target) && registered.subjects().contains(target)
-                        ? List.copyOf(distinct(target).keySet())
-                                        .indexOf(
-                                                registered
-                                                        .version(target, reference.version())
-                                                        .schema())
-                                + 1
-                        : reference.version();
-        return new TreeMap<>(
-                Map.of(
-                        "name",
-                        reference.name(),
-                        "subject",
-                        reference.subject(),
-                        "version",
-                        version));
+        SchemaVersion referenced = registered.version(target, reference.version());
+        Map<String, Object> entry =
+                new TreeMap<>(Map.of("name", reference.name(), "subject", reference.subject()));
+        if (prefixes.cover(target) && registered.subjects().contains(target)) {
+            entry.put(
+                    "version",
+                    List.copyOf(distinct(target).keySet()).indexOf(referenced.schema()) + 1);
+        } else {
+            entry.put("version", reference.version());
+            entry.put("fingerprint", referenced.fingerprint());
+        }
+        return entry;
     }
 }

@@ -135,7 +135,7 @@ final class SchemaPlanner {
             }
             return own;
         }
-        if (present.own() && plan.removes(file.prefixes().cover(subject))) {
+        if (present.own() && plan.removes(file.prefixes(Manifest.SCHEMAS).cover(subject))) {
             add(
                     Plan.Stage.SCHEMAS,
                     subject,
@@ -183,7 +183,16 @@ final class SchemaPlanner {
                         subject,
                         0,
                         wanted.schema(),
-                        reference -> target(subject, reference, wanted.line()));
+                        reference ->
+                                Optional.ofNullable(wanted.fingerprints().get(reference.name()))
+                                        .map(fingerprint ->
+                                                withFingerprint(
+                                                        subject,
+                                                        reference,
+                                                        fingerprint,
+                                                        wanted.line()))
+                                        .orElseGet(
+                                                () -> target(subject, reference, wanted.line())));
         Optional<SchemaVersion> existing = find(subject, version);
         if (existing.isPresent()) {
             if (!history.identities.isEmpty()) {
@@ -240,6 +249,31 @@ final class SchemaPlanner {
         history.identities.add(identity);
         history.all.add(version);
         return version;
+    }
+
+    /**
+     * Version numbers differ between clusters, so only the content identifies a version of another
+     * file.
+     */
+    private SchemaVersion withFingerprint(
+            String referrer, Schema.Reference reference, String fingerprint, int line) {
+        String subject = SchemaVersion.targetOf(referrer, reference);
+        History history = histories.get(subject);
+        for (int count = 1; history != null && count <= history.wanted.versions().size(); count++) {
+            SchemaVersion listed = planUpTo(subject, history, count);
+            if (listed.fingerprint().equals(fingerprint)) {
+                return listed;
+            }
+        }
+        return registered.versions(subject).stream()
+                .filter(each -> each.fingerprint().equals(fingerprint))
+                .findFirst()
+                .orElseThrow(() ->
+                        new Problems.Invalid(
+                                line,
+                                "subject %s has no version with the fingerprint of the reference '%s': apply the file of that subject first. To refer to its version %d anyway, remove the fingerprint"
+                                        .formatted(
+                                                subject, reference.name(), reference.version())));
     }
 
     private SchemaVersion target(String referrer, Schema.Reference reference, int line) {
@@ -302,7 +336,7 @@ final class SchemaPlanner {
         for (String subject : registered.subjects()) {
             live.put(subject, registered.versions(subject));
             if (!file.subjects().containsKey(subject)
-                    && plan.removes(file.prefixes().cover(subject))) {
+                    && plan.removes(file.prefixes(Manifest.SCHEMAS).cover(subject))) {
                 pending.add(subject);
             }
         }

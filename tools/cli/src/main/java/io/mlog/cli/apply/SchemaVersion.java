@@ -12,13 +12,17 @@ import io.mlog.formats.ParsedSchema;
 import io.mlog.formats.avro.AvroSchema;
 import io.mlog.formats.json.JsonSchema;
 import io.mlog.formats.protobuf.ProtobufSchema;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A registered or planned version of a subject. The command parses and compares schemas itself,
@@ -34,6 +38,8 @@ final class SchemaVersion {
 
     /** 0 until the version is registered. */
     private int number;
+
+    private @Nullable String fingerprint;
 
     SchemaVersion(
             String subject,
@@ -94,6 +100,40 @@ final class SchemaVersion {
                                         each.name(), each.subject(), targets.apply(each).number))
                         .toList(),
                 schema.schema());
+    }
+
+    /**
+     * A hash of the schema and of all that it references. It ignores formatting and version
+     * numbers.
+     */
+    String fingerprint() {
+        if (fingerprint == null) {
+            StringBuilder content = new StringBuilder(schema.schemaType() + "\n" + identity());
+            for (Schema.Reference each : schema.references()) {
+                content.append('\n')
+                        .append(each.name())
+                        .append('=')
+                        .append(targets.apply(each).fingerprint());
+            }
+            try {
+                byte[] hash =
+                        MessageDigest.getInstance("SHA-256")
+                                .digest(content.toString().getBytes(UTF_8));
+                fingerprint = HexFormat.of().formatHex(hash, 0, 16);
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every Java runtime has SHA-256", e);
+            }
+        }
+        return fingerprint;
+    }
+
+    /** An imported schema may be one that mlog cannot parse. */
+    private String identity() {
+        try {
+            return parse().identity();
+        } catch (InvalidSchemaException e) {
+            return schema.schema();
+        }
     }
 
     void register(Registry registry) {

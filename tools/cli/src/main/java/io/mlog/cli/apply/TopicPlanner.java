@@ -3,6 +3,7 @@ package io.mlog.cli.apply;
 import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
 import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_STORAGE_ENABLE;
 
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.Plural;
@@ -15,11 +16,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Plans the topics together with the settings, which are their defaults. One use. */
 final class TopicPlanner {
@@ -35,9 +39,15 @@ final class TopicPlanner {
 
     private static final int MAX_NAMED_TOPICS = 5;
 
+    /** The names that Kafka Streams gives to its internal topics. */
+    private static final Pattern OF_STREAMS =
+            Pattern.compile(
+                    ".+-.+-(changelog|repartition|subscription-(registration|response)-topic)|.+-KTABLE-FK-JOIN-SUBSCRIPTION-.+-topic");
+
     private final Manifest file;
     private final Plan plan;
     private final Resources topics;
+    private final Resources groups;
     private final ConfigDiff settings;
     private final Map<String, String> startupSettings;
     private final Map<String, String> newDefaults;
@@ -45,7 +55,8 @@ final class TopicPlanner {
     /** The existing topics that remain, with their own configs after the changes. */
     private final Map<String, Map<String, String>> remaining = new TreeMap<>();
 
-    TopicPlanner(Manifest file, Plan plan, Resources topics, Resources cluster) {
+    TopicPlanner(Manifest file, Plan plan, Resources topics, Resources cluster, Resources groups) {
+        this.groups = groups;
         this.file = file;
         this.plan = plan;
         this.topics = topics;
@@ -53,10 +64,7 @@ final class TopicPlanner {
                 ConfigDiff.of(
                         ConfigValues.ofSettings(cluster.configsOf(ResourceType.CLUSTER_NAME)),
                         file.settings(),
-                        _ ->
-                                plan.removes(
-                                        file.declares(Manifest.SETTINGS)
-                                                && file.prefixes().coverCluster()));
+                        _ -> plan.removes(file.prefixes(Manifest.SETTINGS).coverCluster()));
         startupSettings = cluster.defaults();
         newDefaults = new HashMap<>(topics.defaults());
         settings.edits()
@@ -96,8 +104,7 @@ final class TopicPlanner {
         ConfigDiff configs = ConfigDiff.of(Map.of(), wanted.configs(), _ -> false);
         List<String> details = new ArrayList<>();
         wanted.partitions().ifPresent(count -> details.add("+ partitions: " + count));
-        wanted.replicationFactor()
-                .ifPresent(count -> details.add("+ replication-factor: " + count));
+        wanted.cappedReplicas().ifPresent(count -> details.add("+ replication-factor: " + count));
         details.addAll(configs.lines());
         plan.add(
                 Plan.Stage.TOPICS,
@@ -106,7 +113,7 @@ final class TopicPlanner {
                         Action.CREATE_TOPIC,
                         name,
                         wanted.partitions(),
-                        wanted.replicationFactor(),
+                        wanted.cappedReplicas(),
                         configs.edits()));
     }
 
@@ -173,7 +180,8 @@ final class TopicPlanner {
                                     topic.partitions(),
                                     wanted.partitions().getAsInt()));
         }
-        if (wanted.replicationFactor().orElse(topic.replicas()) != topic.replicas()) {
+        if (topic.replicas() > wanted.replicationFactor().orElse(topic.replicas())
+                || topic.replicas() < wanted.cappedReplicas().orElse(0)) {
             throw new Problems.Invalid(
                     wanted.line(),
                     "topic %s has replication factor %d, not %d: change it with 'mlog topic reassign', or correct the file"
@@ -202,8 +210,37 @@ final class TopicPlanner {
                         .check(newDefaults.getOrDefault(CLEANUP_POLICY, "delete"));
     }
 
+    /** Why a topic that the file lacks is still needed. */
+    private Optional<String> use(Resource topic) {
+        if (OF_STREAMS.matcher(topic.name()).matches()) {
+            return Optional.of("it has the name of an internal topic of Kafka Streams");
+        }
+        if (groups.restricted()
+                && Boolean.parseBoolean(topic.configs().get(RecordLoss.ACCEPTS_DEAD_LETTERS))) {
+            return Optional.of(
+                    "it may be the dead-letter topic of a group that ACLs hide from you");
+        }
+        return Stream.concat(file.groups().keySet().stream(), groups.byName().keySet().stream())
+                .filter(group -> topic.name().equals(deadLetterTopicAfterChanges(group)))
+                .findFirst()
+                .map("it is the dead-letter topic of group "::concat);
+    }
+
+    private String deadLetterTopicAfterChanges(String group) {
+        return Optional.ofNullable(file.groups().get(group))
+                .map(declared -> declared.configs().get(DeadLetterConfigs.TOPIC))
+                .map(value -> value.text().strip())
+                .orElseGet(() ->
+                        file.prefixes(Manifest.GROUPS).cover(group)
+                                ? ""
+                                : new DeadLetterConfigs(groups.configsOf(group))
+                                        .value(DeadLetterConfigs.TOPIC));
+    }
+
     private void undeclared(Resource topic) {
-        if (plan.removes(owns(topic))) {
+        Optional<String> use = owns(topic) ? use(topic) : Optional.empty();
+        use.ifPresent(why -> plan.keeps("topic " + topic.name(), why));
+        if (use.isEmpty() && plan.removes(owns(topic))) {
             plan.add(
                     Plan.Stage.DELETIONS,
                     new Plan.Entry(
@@ -221,8 +258,7 @@ final class TopicPlanner {
 
     /** By convention, the internal topics of other tools also start with two underscores. */
     private boolean owns(Resource topic) {
-        return file.declares(Manifest.TOPICS)
-                && file.prefixes().cover(topic.name())
+        return file.prefixes(Manifest.TOPICS).cover(topic.name())
                 && !topic.linked()
                 && !topic.name().startsWith("__")
                 && !topic.name().equals(InternalTopic.SCHEMAS.defaultName());

@@ -42,11 +42,14 @@ final class YamlReader {
     private long values;
 
     private long chars;
-    private int line = 1;
+    private final int firstLine;
+    private int line;
 
     private record Anchored(Yaml.Content content, long values, long chars) {}
 
-    private YamlReader(String text) {
+    private YamlReader(String text, int firstLine) {
+        this.firstLine = firstLine;
+        this.line = firstLine;
         // With a smaller buffer, the library copies a long scalar again for each part that it
         // reads.
         events =
@@ -59,9 +62,12 @@ final class YamlReader {
                         .iterator();
     }
 
-    /** Reads the only document of a text, or throws {@link Problems.Invalid}. */
-    static Yaml read(String text) {
-        YamlReader reader = new YamlReader(text);
+    /**
+     * Reads the only document of a text whose lines count from {@code firstLine}, or throws {@link
+     * Problems.Invalid}.
+     */
+    static Yaml read(String text, int firstLine) {
+        YamlReader reader = new YamlReader(text, firstLine);
         try {
             return reader.document();
         } catch (MarkedYamlEngineException e) {
@@ -78,7 +84,7 @@ final class YamlReader {
                                             "*", text.offsetByCodePoints(0, mark.getIndex())))
                             .isPresent();
             throw new Problems.Invalid(
-                    e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(reader.line),
+                    e.getProblemMark().map(mark -> mark.getLine() + firstLine).orElse(reader.line),
                     wildcard ? "write * in quotes" : "invalid YAML: " + e.getProblem() + context);
         } catch (ReaderException e) {
             long before =
@@ -87,7 +93,7 @@ final class YamlReader {
                             .filter(each -> each == '\n')
                             .count();
             throw new Problems.Invalid(
-                    (int) before + 1,
+                    (int) before + firstLine,
                     "YAML does not allow the character U+%04X".formatted(e.getCodePoint()));
         } catch (YamlEngineException | NumberFormatException e) {
             throw reader.invalid("invalid YAML: " + e.getMessage());
@@ -109,7 +115,7 @@ final class YamlReader {
             }
         }
         if (root == null) {
-            throw new Problems.Invalid(1, "the file declares nothing");
+            throw new Problems.Invalid(firstLine, "the file declares nothing");
         }
         return root;
     }
@@ -162,25 +168,39 @@ final class YamlReader {
     private Yaml.Mapping mapping(int depth) {
         Map<String, Yaml> entries = new LinkedHashMap<>();
         List<Yaml> merged = new ArrayList<>();
+        boolean hasMergeKey = false;
         for (Event event = next(); !(event instanceof CollectionEndEvent); event = next()) {
             if (!(event instanceof ScalarEvent name)) {
                 throw invalid("a key must be text");
             }
+            if (isMergeKey(name)) {
+                if (hasMergeKey) {
+                    throw invalid(
+                            "a mapping can have only one merge key: write '<<: [*first, *second]'");
+                }
+                hasMergeKey = true;
+                Yaml value = new Yaml(MERGE_KEY, line, content(next(), MERGE_KEY, depth + 1));
+                merged.addAll(
+                        value.content() instanceof Yaml.Sequence ? value.items() : List.of(value));
+                continue;
+            }
             String key = text(name);
             Yaml earlier = entries.get(key);
             if (earlier != null) {
-                throw invalid("'%s' is already declared at line %d".formatted(key, earlier.line()));
+                throw invalid(
+                        "'%s' is already declared at line %d"
+                                .formatted(key, earlier.line() - firstLine + 1));
             }
-            Yaml value = new Yaml(key, line, content(next(), key, depth + 1));
-            if (name.isPlain() && key.equals(MERGE_KEY)) {
-                merged.addAll(
-                        value.content() instanceof Yaml.Sequence ? value.items() : List.of(value));
-            } else {
-                entries.put(key, value);
-            }
+            entries.put(key, new Yaml(key, line, content(next(), key, depth + 1)));
         }
         merged.forEach(each -> each.entries().forEach(entries::putIfAbsent));
         return new Yaml.Mapping(entries);
+    }
+
+    /** yq writes the key with its tag. */
+    private static boolean isMergeKey(ScalarEvent key) {
+        return key.getValue().equals(MERGE_KEY)
+                && key.getTag().map((Tag.PREFIX + "merge")::equals).orElse(key.isPlain());
     }
 
     private String text(ScalarEvent scalar) {
@@ -207,7 +227,7 @@ final class YamlReader {
 
     private Event next() {
         Event event = events.next();
-        line = event.getStartMark().orElseThrow().getLine() + 1;
+        line = event.getStartMark().orElseThrow().getLine() + firstLine;
         return event;
     }
 

@@ -22,7 +22,8 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
  */
 final class YamlWriter {
     private static final Pattern PLAIN =
-            Pattern.compile("(?i)(?!(y|n|yes|no|on|off|true|false|null)$)[a-z_][a-z0-9_.,:=/-]*");
+            Pattern.compile(
+                    "(?i)(?!(y|n|yes|no|on|off|true|false|null)$)[a-z_][a-z0-9_.,:=/-]*|[1-9][0-9]*(ms|[smhd]|[kmgt]i?b)");
 
     private YamlWriter() {}
 

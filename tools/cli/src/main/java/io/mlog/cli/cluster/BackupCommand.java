@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.BrokerOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
+import io.mlog.model.Elapsed;
 import io.mlog.model.Plural;
 import io.mlog.protocol.BackUpCluster;
 import io.mlog.protocol.DescribeBackup;
@@ -73,7 +74,7 @@ final class BackupCommand implements Callable<Integer> {
     static String ageLine(DescribeBackup.Response backup) {
         long ageMs = backup.ageMs().orElseThrow();
         return "backup age: "
-                + (ageMs == 0 ? "no records are waiting" : TimeSpan.text(ageMs))
+                + (ageMs == 0 ? "no records are waiting" : Elapsed.of(ageMs))
                 + (backup.unknown() == 0
                         ? ""
                         : "; unknown for " + Plural.of(backup.unknown(), "partition"))

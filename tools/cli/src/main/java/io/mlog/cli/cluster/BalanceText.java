@@ -1,10 +1,10 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.ByteSize;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.Finding;
-import io.mlog.services.text.ByteSize;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

@@ -109,7 +109,7 @@ public final class ConfigCommand implements Callable<Integer> {
         for (DescribeConfigs.Config each : told.configs()) {
             table.row(
                     each.name(),
-                    each.value().orElse("-"),
+                    Unit.exact(each.name(), each.value().orElse("-")),
                     from(each.source(), told.node()),
                     each.changeable() ? "immediately" : "after a restart");
         }
@@ -151,7 +151,7 @@ public final class ConfigCommand implements Callable<Integer> {
                                         owner,
                                         changed.configs().isEmpty()
                                                 ? "none"
-                                                : new TreeMap<>(changed.configs()))),
+                                                : Unit.exact(changed.configs()))),
                 "configs",
                 new TreeMap<>(changed.configs()));
         return 0;

@@ -1,13 +1,13 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.Table;
-import io.mlog.cli.terminal.TimeSpan;
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
-import io.mlog.services.text.ByteSize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ final class RestoreText {
                                 },
                                 plan.backupIndex(),
                                 plan.source(),
-                                TimeSpan.text(plan.backupAgeMs())));
+                                Elapsed.of(plan.backupAgeMs())));
         if (!plan.topics().isEmpty()) {
             lines.add("\n" + table(plan.topics()));
             lines.add("records written after a topic's last upload are not restored");
@@ -88,7 +88,7 @@ final class RestoreText {
         if (!topic.withRecords()) {
             return (uploaded ? "left out" : "not tiered") + ": comes back empty";
         }
-        String when = uploaded ? TimeSpan.text(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
+        String when = uploaded ? Elapsed.of(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
         return leftOut(topic).isEmpty()
                 ? when
                 : when

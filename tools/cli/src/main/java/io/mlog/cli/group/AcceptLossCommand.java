@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         name = "accept-loss",
         description = {
             "Accept that a share group has lost records.",
-            "Without options, this ends the finding about records that were deleted too early."
+            "Without options, this ends the finding about records or dead letters that were deleted too early."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",

@@ -6,7 +6,12 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.client.why.ShareProgress;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import java.io.PrintWriter;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,30 +48,32 @@ final class DescribeGroupCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             GroupOverview overview = admin.describeGroup(name);
-            if (ShareProgress.appliesTo(overview.group())) {
-                GroupLag lag = admin.inspect().lag(name);
-                lag.share()
-                        .ifPresentOrElse(
-                                share -> print(out, lag, share), () -> print(out, overview));
+            Optional<GroupLag> lag = lag(admin, name);
+            Optional<ShareProgress> share = lag.flatMap(GroupLag::share);
+            Map<TopicPartition, Long> uncommitted = lag.map(GroupLag::uncommitted).orElse(Map.of());
+            if (share.isPresent()) {
+                out.print(
+                        ShareDescription.of(
+                                admin, lag.orElseThrow(), share.get(), output == Output.JSON));
+            } else if (output == Output.JSON) {
+                out.println(GroupJson.of(overview, uncommitted));
             } else {
-                print(out, overview);
+                out.print(GroupText.describe(overview, uncommitted));
             }
         }
         out.flush();
         return 0;
     }
 
-    private void print(PrintWriter out, GroupOverview overview) {
-        switch (output) {
-            case PLAIN -> out.print(GroupText.describe(overview));
-            case JSON -> out.println(GroupJson.of(overview));
-        }
-    }
-
-    private void print(PrintWriter out, GroupLag lag, ShareProgress share) {
-        switch (output) {
-            case PLAIN -> out.print(GroupText.describe(lag.group(), ShareText.deliveries(share)));
-            case JSON -> out.println(GroupJson.of(lag, share));
+    /** Empty if the brokers run 0.1.0. */
+    private static Optional<GroupLag> lag(AdminClient admin, String name) {
+        try {
+            return Optional.of(admin.inspect().lag(name));
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.mlog.cli.group;
 
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.client.why.ShareProgress;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;
 import io.mlog.services.text.JsonText;
@@ -15,24 +17,43 @@ import java.util.Optional;
 final class GroupJson {
     private GroupJson() {}
 
-    static String of(ListGroups.Group group, Optional<ShareProgress> share) {
+    static String of(
+            ListGroups.Group group, Optional<GroupLag> lag, Optional<PendingDeadLetters> pending) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("group", group.group());
         object.put("groupType", group.groupType());
         object.put("state", group.state());
         object.put("protocolType", group.protocolType());
-        share.ifPresent(progress -> object.putAll(ShareJson.totals(progress)));
+        object.put("lag", lag.map(GroupLag::records));
+        object.put("partial", lag.map(GroupLag::isPartial));
+        lag.flatMap(GroupLag::share)
+                .ifPresent(progress -> {
+                    object.putAll(ShareJson.totals(progress));
+                    object.put("pendingDeadLetters", pending);
+                });
         return JsonText.of(object);
     }
 
-    static String of(GroupOverview overview) {
-        return JsonText.of(
-                group(overview.group(), overview.places().stream().map(GroupJson::place).toList()));
+    static String of(GroupOverview overview, Map<TopicPartition, Long> uncommitted) {
+        Map<String, Object> object =
+                group(overview.group(), overview.places().stream().map(GroupJson::place).toList());
+        record Uncommitted(String topic, int partition, long records) {}
+        object.put(
+                "uncommitted",
+                uncommitted.entrySet().stream()
+                        .map(each ->
+                                new Uncommitted(
+                                        each.getKey().topic(),
+                                        each.getKey().partition(),
+                                        each.getValue()))
+                        .toList());
+        return JsonText.of(object);
     }
 
-    static String of(GroupLag lag, ShareProgress share) {
+    static String of(GroupLag lag, ShareProgress share, Optional<PendingDeadLetters> pending) {
         Map<String, Object> object = group(lag.group(), ShareJson.partitions(lag, share));
         object.putAll(ShareJson.totals(share));
+        object.put("pendingDeadLetters", pending);
         object.put("error", share.error());
         return JsonText.of(object);
     }

@@ -2,8 +2,11 @@ package io.mlog.cli.group;
 
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
+import io.mlog.client.PendingDeadLetters;
+import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
-import io.mlog.client.why.ShareProgress;
+import io.mlog.model.ReplayGroups;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;
 import java.time.Instant;
@@ -22,15 +25,21 @@ final class GroupText {
     private GroupText() {}
 
     /** The columns of share groups appear only if there is one. */
-    static String list(List<ListGroups.Group> groups, Map<String, ShareProgress> shares) {
+    static String list(
+            List<ListGroups.Group> groups,
+            Map<String, GroupLag> lags,
+            Map<String, PendingDeadLetters> deadLetters) {
         if (groups.isEmpty()) {
             return "no groups\n";
         }
-        boolean anyShare = !shares.isEmpty();
+        boolean anyShare = lags.values().stream().anyMatch(lag -> lag.share().isPresent());
         List<String> headings = new ArrayList<>(List.of("GROUP", "TYPE", "STATE", "PROTOCOL TYPE"));
         if (anyShare) {
             headings.addAll(ShareText.TOTALS);
+            headings.add("PENDING DEAD LETTERS");
         }
+        // New columns go last, because scripts split the lines into words.
+        headings.add("LAG");
         Table table = new Table(headings.toArray(String[]::new));
         for (ListGroups.Group group : groups) {
             List<String> cells =
@@ -40,19 +49,41 @@ final class GroupText {
                                     group.groupType(),
                                     group.state(),
                                     orNone(group.protocolType())));
+            Optional<GroupLag> lag = Optional.ofNullable(lags.get(group.group()));
             if (anyShare) {
-                cells.addAll(ShareText.totals(Optional.ofNullable(shares.get(group.group()))));
+                cells.addAll(ShareText.totals(lag.flatMap(GroupLag::share)));
+                cells.add(
+                        Optional.ofNullable(deadLetters.get(group.group()))
+                                .map(PendingDeadLetters::text)
+                                .orElse(NONE));
             }
+            cells.add(
+                    lag.filter(GroupText::isMonitored)
+                            .map(known -> known.records() + (known.isPartial() ? "+" : ""))
+                            .orElse(NONE));
             table.row(cells.toArray());
         }
         return table.text()
-                + (shares.values().stream().allMatch(ShareProgress::isComplete)
+                + (lags.values().stream()
+                                .filter(GroupText::isMonitored)
+                                .noneMatch(GroupLag::isPartial)
                         ? ""
                         : "+ marks a total that lacks some partitions: see mlog why group\n");
     }
 
-    static String describe(GroupOverview overview) {
-        return describe(overview.group(), places(overview));
+    /** A group that records replays has no consumer. */
+    private static boolean isMonitored(GroupLag lag) {
+        return !ReplayGroups.contains(lag.group().group());
+    }
+
+    /** {@code uncommitted} has the number of records in each partition without a commit. */
+    static String describe(GroupOverview overview, Map<TopicPartition, Long> uncommitted) {
+        Table table = new Table("TOPIC", "PARTITION WITHOUT A COMMIT", "RECORDS");
+        uncommitted.forEach((partition, records) ->
+                table.row(partition.topic(), partition.partition(), records));
+        return describe(
+                overview.group(),
+                places(overview) + (uncommitted.isEmpty() ? "" : "\n" + table.text()));
     }
 
     /** The description, with {@code partitions} between the heading and the members. */

@@ -3,9 +3,12 @@ package io.mlog.cli.group;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.why.GroupLag;
-import io.mlog.client.why.ShareProgress;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.ListGroups;
+import io.mlog.services.GroupListing;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "list",
         description = {
-            "List the consumer groups and share groups.",
+            "List the consumer groups and share groups with their lag.",
             "For a share group, the output includes the backlog, the records in flight, the"
                     + " redeliveries and the dead letters."
         },
@@ -42,37 +45,37 @@ final class ListGroupsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<ListGroups.Group> groups;
-        Map<String, ShareProgress> shares;
+        Map<String, GroupLag> lags = new HashMap<>();
+        Map<String, PendingDeadLetters> deadLetters;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             groups = admin.listGroups();
-            shares =
-                    groups.stream().anyMatch(ListGroupsCommand::isShareGroup)
-                            ? shares(admin)
-                            : Map.of();
+            lags(admin).forEach(lag -> lags.put(lag.group().group(), lag));
+            deadLetters = admin.inspect().deadLetters(List.copyOf(lags.values()));
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
-            case PLAIN -> out.print(GroupText.list(groups, shares));
+            case PLAIN -> out.print(GroupText.list(groups, lags, deadLetters));
             case JSON ->
                     groups.forEach(group ->
                             out.println(
                                     GroupJson.of(
                                             group,
-                                            Optional.ofNullable(shares.get(group.group())))));
+                                            Optional.ofNullable(lags.get(group.group())),
+                                            Optional.ofNullable(deadLetters.get(group.group())))));
         }
         out.flush();
         return 0;
     }
 
-    private static boolean isShareGroup(ListGroups.Group group) {
-        return group.groupType().equals("share");
-    }
-
-    private static Map<String, ShareProgress> shares(AdminClient admin) {
-        Map<String, ShareProgress> shares = new HashMap<>();
-        for (GroupLag lag : admin.inspect().lags(ListGroupsCommand::isShareGroup)) {
-            lag.share().ifPresent(share -> shares.put(lag.group().group(), share));
+    /** Describing an unloaded group would load it. Brokers of 0.1.0 report no lag. */
+    private static List<GroupLag> lags(AdminClient admin) {
+        try {
+            return admin.inspect().lags(group -> !group.state().equals(GroupListing.UNLOADED));
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
+                throw e;
+            }
+            return List.of();
         }
-        return shares;
     }
 }

@@ -3,6 +3,7 @@ package io.mlog.cli.group;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.why.ShareProgress;
+import io.mlog.model.Elapsed;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeDeliveries.Unfinished;
@@ -153,7 +154,7 @@ final class ShareText {
     }
 
     private static String seconds(long ms) {
-        return Math.ceilDiv(ms, 1000) + " s";
+        return Elapsed.of(Math.ceilDiv(ms, 1000) * 1000);
     }
 
     private static String line(String text) {

@@ -2,11 +2,11 @@ package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.cli.terminal.TimeSpan;
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
 import io.mlog.protocol.DescribeLinks.Link;
 import io.mlog.protocol.DescribeLinks.Progress;
 import io.mlog.protocol.DescribeLinks.Topic;
-import io.mlog.services.text.ByteSize;
 import java.util.List;
 
 /** Formats the descriptions of links for a terminal. */
@@ -47,7 +47,7 @@ final class LinkText {
             head.row("copied", copied(progress));
             head.row("lag", lag(progress));
             head.row("rate", rate(progress.bytesPerSecond()));
-            progress.remainingMs().ifPresent(ms -> head.row("time left", TimeSpan.text(ms)));
+            progress.remainingMs().ifPresent(ms -> head.row("time left", Elapsed.of(ms)));
         }
         link.limitBytesPerSecond().ifPresent(limit -> head.row("limit", rate(limit)));
         StringBuilder text =

@@ -1,21 +1,34 @@
 package io.mlog.cli.queue;
 
+import static io.mlog.services.QueueDefaults.BACKOFF;
+import static io.mlog.services.QueueDefaults.LIMIT;
+import static io.mlog.services.QueueDefaults.MAX_BACKOFF;
+import static io.mlog.services.QueueDefaults.RESET;
+
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
+import io.mlog.client.Replay;
 import io.mlog.client.ShareStart;
 import io.mlog.client.why.ShareProgress;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
 import io.mlog.model.TopicName;
 import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.AlterResources.Action;
+import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.ListTopics;
+import io.mlog.services.QueueDefaults;
 import io.mlog.services.text.Unit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +38,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +55,7 @@ import picocli.CommandLine.Spec;
             "Set up a work queue: a topic, a share group and a dead-letter topic.",
             "The group starts at the first record, retries with backoff, and keeps failed records with"
                     + " their keys, values and headers. Running the command again adds what is missing, and"
-                    + " changes an existing group config only if its option is given."
+                    + " changes an existing group config only if its option is given. Instead of the topic, you can name the share group of an existing queue."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -49,14 +64,8 @@ import picocli.CommandLine.Spec;
             "  mlog queue create mails --group senders --backoff 10s --max-deliveries 20"
         })
 final class CreateQueueCommand implements Callable<Integer> {
-    private static final String RESET = "share.auto.offset.reset";
-    private static final String BACKOFF = "share.retry.backoff.ms";
-    private static final String MAX_BACKOFF = "share.retry.backoff.max.ms";
-    private static final String LIMIT = "share.delivery.count.limit";
     private static final String ENABLE = "errors.deadletterqueue.group.enable";
     private static final String MAX_BYTES = "max.message.bytes";
-    private static final long DEFAULT_BACKOFF_MS = 1000;
-    private static final long DEFAULT_MAX_BACKOFF_MS = 300_000;
 
     /** Room for the headers that a dead letter adds to its record. */
     private static final int HEADER_BYTES = 4096;
@@ -77,6 +86,13 @@ final class CreateQueueCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = "Topic for failed records (default: dlq.TOPIC).")
     private Optional<String> deadLetterTopic = Optional.empty();
+
+    @Option(
+            names = "--dead-letter-retention",
+            paramLabel = "DURATION",
+            description =
+                    "Delete dead letters after this time, even if they are pending (default: never).")
+    private Optional<String> deadLetterRetention = Optional.empty();
 
     @Option(
             names = "--backoff",
@@ -129,14 +145,22 @@ final class CreateQueueCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String topic = topicOption.name();
-        TopicName.check(topic);
-        String group = groupOption.orElse(topic);
+        String name = topicOption.name();
         Map<String, String> plainConfigs = new HashMap<>(Unit.plain(topicConfigs));
         // The delay counts from a record's timestamp, which a producer would otherwise choose.
         delay.ifPresent(_ -> plainConfigs.putIfAbsent("message.timestamp.type", "LogAppendTime"));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             checkVersions(admin);
+            Set<String> existing =
+                    admin.listTopics().stream()
+                            .map(ListTopics.Topic::name)
+                            .collect(Collectors.toSet());
+            String topic =
+                    TopicName.check(
+                            existing.contains(name)
+                                    ? name
+                                    : topicOfGroup(admin, name).orElse(name));
+            String group = groupOption.orElse(name);
             checkType(admin, group);
             Map<String, String> present = new HashMap<>();
             admin.describeGroupConfigs(group).configs().stream()
@@ -148,9 +172,23 @@ final class CreateQueueCommand implements Callable<Integer> {
             String letters = deadLetterTopic(admin, topic, present);
             Map<String, String> configs = groupConfigs(present, letters);
 
+            List<Change> changes = new ArrayList<>();
+            if (!existing.contains(letters)) {
+                changes.add(creation(letters, Optional.of(1), deadLetterConfigs()));
+                changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
+            }
+            if (!existing.contains(topic)) {
+                changes.add(creation(topic, partitions, plainConfigs));
+                changes.add(Change.require(Operation.READ, topic));
+            }
+            if (!configs.equals(present)) {
+                changes.add(Change.of(Action.ALTER_CONFIGS, group, edits(present, configs)));
+            }
+            Changes.run(admin, changes, true);
+
             // Workers may be running: the group needs its dead-letter topic before its configs, and
             // its configs before its topic.
-            create(admin, letters, Optional.of(1), Map.of(ENABLE, "true"));
+            create(admin, letters, Optional.of(1), deadLetterConfigs());
             configure(admin, group, present, configs);
             if (!create(admin, topic, partitions, plainConfigs)
                     && (partitions.isPresent()
@@ -163,6 +201,10 @@ final class CreateQueueCommand implements Callable<Integer> {
             adaptDeadLetterTopic(admin, topic, letters);
             if ("earliest".equalsIgnoreCase(configs.get(RESET))) {
                 ShareStart.create(admin, group, topic);
+                if (existing.contains(letters) && !present.containsKey(DeadLetterConfigs.TOPIC)) {
+                    // What the topic has lost until now was not this group's.
+                    Replay.startAtOldest(admin, group, letters);
+                }
             } else {
                 warn(
                         "the group keeps its own %s, so it can skip records that are sent before its first worker starts"
@@ -170,7 +212,7 @@ final class CreateQueueCommand implements Callable<Integer> {
             }
             report.add(
                     "share group %s is ready, with these configs:".formatted(Printable.of(group)));
-            configs.forEach((name, value) -> report.add("  " + name + "=" + value));
+            Unit.exact(configs).forEach((config, value) -> report.add("  " + config + "=" + value));
             output.tell(
                     String.join("\n", report),
                     "topic",
@@ -183,6 +225,40 @@ final class CreateQueueCommand implements Callable<Integer> {
                     configs);
         }
         return 0;
+    }
+
+    /**
+     * The only topic of the share group with this name, unless an option says that the name is a
+     * topic's.
+     */
+    private Optional<String> topicOfGroup(AdminClient admin, String name) {
+        return groupOption.isPresent()
+                        || spec.commandLine().getParseResult().hasMatchedOption("--topic")
+                ? Optional.empty()
+                : Queue.named(admin, name)
+                        .map(Queue::topics)
+                        .filter(topics -> topics.size() == 1)
+                        .map(List::getFirst);
+    }
+
+    private Map<String, String> deadLetterConfigs() {
+        Map<String, String> configs = new HashMap<>(QueueDefaults.DEAD_LETTER_TOPIC);
+        deadLetterRetention.ifPresent(time ->
+                configs.put(
+                        TopicConfigs.RETENTION_MS,
+                        Unit.plain(
+                                TopicConfigs.RETENTION_MS,
+                                time.matches("[0-9]+") ? time + "s" : time)));
+        return configs;
+    }
+
+    private Change creation(String topic, Optional<Integer> count, Map<String, String> configs) {
+        return Change.ofTopic(
+                Action.CREATE_TOPIC,
+                topic,
+                number(count),
+                number(replicas),
+                edits(Map.of(), configs));
     }
 
     /** An older broker would reject the group's configs only after a topic has been created. */
@@ -258,22 +334,18 @@ final class CreateQueueCommand implements Callable<Integer> {
                 wait -> configs.put("share.delivery.delay.ms", Long.toString(wait.toMillis())));
         maxDeliveries.ifPresent(count -> configs.put(LIMIT, count.toString()));
 
-        // The default of one backoff config must not contradict the value of the other.
-        long maxMs =
-                Optional.ofNullable(configs.get(MAX_BACKOFF))
-                        .map(Long::parseLong)
-                        .orElse(DEFAULT_MAX_BACKOFF_MS);
-        long firstMs =
-                Long.parseLong(
-                        configs.computeIfAbsent(
-                                BACKOFF, _ -> Long.toString(Math.min(DEFAULT_BACKOFF_MS, maxMs))));
-        configs.putIfAbsent(MAX_BACKOFF, Long.toString(Math.max(firstMs, maxMs)));
-        configs.putIfAbsent(LIMIT, "10");
-        configs.putIfAbsent(RESET, "earliest");
-        configs.putIfAbsent(DeadLetterConfigs.COPY, "true");
-        configs.putIfAbsent("errors.deadletterqueue.copy.headers.enable", "true");
-        configs.putIfAbsent("errors.deadletterqueue.wait.enable", "true");
-        return configs;
+        return QueueDefaults.ofGroup(configs);
+    }
+
+    private static Map<String, Optional<String>> edits(
+            Map<String, String> present, Map<String, String> wanted) {
+        Map<String, Optional<String>> changes = new HashMap<>();
+        wanted.forEach((name, value) -> {
+            if (!value.equals(present.get(name))) {
+                changes.put(name, Optional.of(value));
+            }
+        });
+        return changes;
     }
 
     private static void configure(
@@ -281,12 +353,7 @@ final class CreateQueueCommand implements Callable<Integer> {
             String group,
             Map<String, String> present,
             Map<String, String> wanted) {
-        Map<String, Optional<String>> changes = new HashMap<>();
-        wanted.forEach((name, value) -> {
-            if (!value.equals(present.get(name))) {
-                changes.put(name, Optional.of(value));
-            }
-        });
+        Map<String, Optional<String>> changes = edits(present, wanted);
         if (!changes.isEmpty()) {
             admin.alterConfigs(
                     new AlterConfigs.Request(Optional.empty(), Optional.of(group), changes));
@@ -322,6 +389,18 @@ final class CreateQueueCommand implements Callable<Integer> {
         if (present.containsKey(MAX_BYTES)
                 && Long.parseLong(present.get(MAX_BYTES)) < neededBytes) {
             changes.put(MAX_BYTES, Optional.of(Long.toString(neededBytes)));
+        }
+        // A limit of the topic's own is somebody's choice, but an inherited one is not.
+        for (DescribeTopic.Config config : admin.describeTopic(letters).configs()) {
+            String wanted = deadLetterConfigs().get(config.name());
+            boolean chosen =
+                    deadLetterRetention.isPresent()
+                            && config.name().equals(TopicConfigs.RETENTION_MS);
+            if (wanted != null
+                    && (chosen || !config.source().equals("topic"))
+                    && !config.value().orElse("").equals(wanted)) {
+                changes.put(config.name(), Optional.of(wanted));
+            }
         }
         if (!Boolean.parseBoolean(present.get(ENABLE))) {
             changes.put(ENABLE, Optional.of("true"));

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** The commands for work queues. */
 @Command(
         name = "queue",
-        description = "Set up work queues and replay their dead letters.",
+        description = "Manage work queues and replay their dead letters.",
         mixinStandardHelpOptions = true)
 public final class QueueCommand {
     private QueueCommand() {}
@@ -16,6 +16,9 @@ public final class QueueCommand {
         return CommandTree.of(
                 QueueCommand.class,
                 CommandTree.of(CreateQueueCommand.class),
-                CommandTree.of(ReplayCommand.class));
+                CommandTree.of(ListQueuesCommand.class),
+                CommandTree.of(DescribeQueueCommand.class),
+                CommandTree.of(ReplayCommand.class),
+                CommandTree.of(DeleteQueueCommand.class));
     }
 }

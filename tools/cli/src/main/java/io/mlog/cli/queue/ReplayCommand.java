@@ -1,6 +1,5 @@
 package io.mlog.cli.queue;
 
-import io.mlog.cli.group.GroupOption;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "replay",
         description = {
-            "Send a share group's dead letters back to their topics.",
+            "Send a queue's dead letters back to their topics.",
             "The command first shows the dead letters, and the other groups that will receive the records"
                     + " again. A later run sends only what has not been replayed. The exit code is 1 if a"
                     + " selected dead letter cannot be replayed."
@@ -55,7 +54,7 @@ final class ReplayCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
-    @Mixin private GroupOption group = new GroupOption();
+    @Mixin private QueueOption queue = new QueueOption();
     @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
@@ -117,9 +116,10 @@ final class ReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String name = group.name();
+        queue.check();
         RecordFilter filter = filter();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            String name = queue.group(admin);
             Replay replay = new Replay(admin, name, topic, filter);
             List<Replay.Range> ranges = ranges(replay);
             ReplayTotals totals = run(replay, Replay.Action.PREVIEW, ranges);
@@ -155,6 +155,8 @@ final class ReplayCommand implements Callable<Integer> {
                     totals.topics,
                     "withoutHeaders",
                     totals.withoutHeaders,
+                    "unverified",
+                    totals.unverified,
                     "failed",
                     totals.failed,
                     "problems",
@@ -287,6 +289,15 @@ final class ReplayCommand implements Callable<Integer> {
             say(
                     "%s will be sent without headers: they were not copied, and the original is deleted."
                             .formatted(letters(plan.withoutHeaders)));
+        }
+        if (plan.unverified > 0) {
+            say(
+                    "Warning: %s no topic ID. If the topic was deleted and created again, the original that is sent may be another job."
+                            .formatted(
+                                    Plural.of(
+                                            plan.unverified,
+                                            "dead letter of an earlier release has",
+                                            "dead letters of an earlier release have")));
         }
         plan.problems.values().forEach(this::print);
     }

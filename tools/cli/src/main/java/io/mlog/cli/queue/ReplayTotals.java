@@ -15,11 +15,13 @@ final class ReplayTotals {
     final Map<String, Replay.Problem> problems = new LinkedHashMap<>();
     final List<Replay.Entry> sample = new ArrayList<>();
     long withoutHeaders;
+    long unverified;
     long failed;
 
     void add(Replay.Step step) {
         step.topics().forEach((topic, count) -> topics.merge(topic, count, Long::sum));
         withoutHeaders += step.withoutHeaders();
+        unverified += step.unverified();
         for (Replay.Problem problem : step.problems()) {
             failed += problem.count();
             if (problems.size() < MAX_PROBLEMS || problems.containsKey(problem.reason())) {

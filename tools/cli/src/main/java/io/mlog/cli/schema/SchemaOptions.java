@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,12 +21,6 @@ import picocli.CommandLine.TypeConversionException;
 /** A subject and the schema that is proposed for it: its file, type and references. */
 final class SchemaOptions {
     private static final String STDIN = "-";
-    private static final Map<String, Type> EXTENSIONS =
-            Map.of(
-                    "avsc", Type.AVRO,
-                    "proto", Type.PROTOBUF,
-                    "json", Type.JSON,
-                    "jsonschema", Type.JSON);
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
@@ -113,11 +105,7 @@ final class SchemaOptions {
     }
 
     private static Optional<Type> extensionType(String path) {
-        int dot = path.lastIndexOf('.');
-        return dot < 0
-                ? Optional.empty()
-                : Optional.ofNullable(
-                        EXTENSIONS.get(path.substring(dot + 1).toLowerCase(Locale.ROOT)));
+        return Schema.typeOfFile(path).map(Type::valueOf);
     }
 
     private ParameterException wrong(String message) {

@@ -8,6 +8,7 @@ import io.mlog.cli.terminal.Table;
 import io.mlog.cli.why.FindingJson;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Survey;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 
@@ -50,6 +52,7 @@ final class BundleCollector {
     private final BundleFile bundle;
     private final Map<String, String> missing = new ConcurrentSkipListMap<>();
     private volatile boolean hasBrokerFile;
+    private volatile boolean mayHaveOlderBrokers = true;
 
     private interface Part {
         void writeTo(String file) throws IOException;
@@ -74,6 +77,11 @@ final class BundleCollector {
                         file -> {
                             DescribeCluster.Response cluster = admin.describeClusterByAll();
                             bundle.add(file, text(cluster));
+                            mayHaveOlderBrokers =
+                                    cluster.nodes().stream()
+                                            .anyMatch(node ->
+                                                    MetadataLevel.knownTo(node.version())
+                                                            < MetadataLevel.KEPT_TOPICS);
                             tasks.add(() -> attempt("findings.jsonl", this::survey));
                             for (DescribeCluster.Node node : cluster.nodes()) {
                                 tried.add(node.addr());
@@ -169,10 +177,12 @@ final class BundleCollector {
         return findings(admin.inspect().query(address, request).findings());
     }
 
-    private static String findings(List<Finding> findings) {
+    private String findings(List<Finding> findings) {
+        UnaryOperator<String> redaction =
+                mayHaveOlderBrokers ? Redaction::ofOlderBroker : Redaction::apply;
         List<Map<String, Object>> objects = FindingJson.of(findings);
         objects.forEach(each ->
-                each.compute("sentence", (_, text) -> Redaction.apply(String.valueOf(text))));
+                each.compute("sentence", (_, text) -> redaction.apply(String.valueOf(text))));
         return jsonLines(objects);
     }
 

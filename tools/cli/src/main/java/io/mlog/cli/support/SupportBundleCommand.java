@@ -6,7 +6,7 @@ import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.cli.terminal.Version;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
-import io.mlog.services.text.ByteSize;
+import io.mlog.model.ByteSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

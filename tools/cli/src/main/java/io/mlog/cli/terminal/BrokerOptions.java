@@ -1,9 +1,13 @@
 package io.mlog.cli.terminal;
 
+import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.config.NetworkConfig;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.Frame;
 import io.mlog.services.text.ShellWord;
 import java.io.PrintWriter;
@@ -44,6 +48,14 @@ public class BrokerOptions {
                     "Cluster to use, or none. Default: MLOG_CONTEXT, then the context that 'mlog context use' has selected.")
     private Optional<String> contextFlag = Optional.empty();
 
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            hidden = true,
+            description =
+                    "Fail unless the cluster has this ID. The console adds it to the commands that it offers.")
+    private Optional<String> clusterId = Optional.empty();
+
     /** Resolved with the connection, because another shell can change the selection. */
     private Optional<String> context = Optional.empty();
 
@@ -66,8 +78,25 @@ public class BrokerOptions {
                 throw refused(String.valueOf(e.getMessage()));
             }
             new NoBrokerHint(connection.get().addresses(), connection.get().notices()).start();
+            clusterId.ifPresent(this::requireCluster);
         }
         return connection.get();
+    }
+
+    /**
+     * A command from the console relies on the selected context, which may be that of another
+     * cluster.
+     */
+    private void requireCluster(String wanted) {
+        try (AdminClient admin = AdminClient.connect(connection.orElseThrow())) {
+            DescribeCluster.Response cluster = admin.describeCluster();
+            if (!cluster.clusterId().equals(wanted)) {
+                throw new MlogException(
+                        ErrorCode.INCONSISTENT_CLUSTER_ID,
+                        "nothing was done: the command is for the cluster with the ID %s, but has reached the cluster %s. Select the right cluster with 'mlog context use', or add --context"
+                                .formatted(wanted, cluster.displayName()));
+            }
+        }
     }
 
     /**

@@ -58,18 +58,4 @@ public final class TimeSpan implements ITypeConverter<Duration> {
             }
         }
     }
-
-    /** For example {@code 2 h 5 min}. */
-    public static String text(long ms) {
-        Duration span = Duration.ofMillis(ms);
-        if (span.toDays() > 0) {
-            return span.toDays() + " d " + span.toHoursPart() + " h";
-        }
-        if (span.toHours() > 0) {
-            return span.toHours() + " h " + span.toMinutesPart() + " min";
-        }
-        return (span.toMinutes() > 0 ? span.toMinutes() + " min " : "")
-                + span.toSecondsPart()
-                + " s";
-    }
 }

@@ -2,6 +2,7 @@ package io.mlog.cli.top;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
+import io.mlog.client.Examination;
 import io.mlog.client.LagEstimate;
 import io.mlog.client.Survey;
 import io.mlog.client.TopicRates;
@@ -60,7 +61,9 @@ final class ClusterSampler implements AutoCloseable {
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
         long nowNanos = System.nanoTime();
-        Survey survey = admin.inspect().survey(group -> examined.contains(group.group()));
+        Examination examination =
+                admin.inspect().examine(group -> examined.contains(group.group()));
+        Survey survey = examination.survey();
         Map<String, Double> rates =
                 TopicRates.between(
                         previous, survey.topics(), (nowNanos - previousNanos) / 1_000_000);
@@ -73,7 +76,7 @@ final class ClusterSampler implements AutoCloseable {
                 findings(survey, estimates.size() - examined.size()),
                 brokers(survey),
                 topics(survey, rates),
-                groups(survey, estimates));
+                groups(examination, estimates));
     }
 
     /**
@@ -195,7 +198,7 @@ final class ClusterSampler implements AutoCloseable {
                 .toList();
     }
 
-    private static List<Sample.Group> groups(Survey survey, List<LagEstimate> estimates) {
+    private static List<Sample.Group> groups(Examination examination, List<LagEstimate> estimates) {
         Map<String, Sample.Group> groups = new TreeMap<>();
         for (LagEstimate lag : estimates) {
             String name = lag.group().group();
@@ -206,9 +209,10 @@ final class ClusterSampler implements AutoCloseable {
                             lag.group().state(),
                             lag.records(),
                             lag.waitingMs(),
-                            lag.irregular()));
+                            lag.irregular(),
+                            Optional.empty()));
         }
-        for (GroupLag lag : survey.groups()) {
+        for (GroupLag lag : examination.survey().groups()) {
             String name = lag.group().group();
             groups.put(
                     name,
@@ -217,7 +221,8 @@ final class ClusterSampler implements AutoCloseable {
                             lag.group().state(),
                             lag.records(),
                             lag.waitingMs(),
-                            lag.isPartial()));
+                            lag.isPartial(),
+                            Optional.ofNullable(examination.deadLetters().get(name))));
         }
         return groups.values().stream()
                 .sorted(

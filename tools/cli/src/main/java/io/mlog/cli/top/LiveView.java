@@ -2,7 +2,7 @@ package io.mlog.cli.top;
 
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.ProcessEnd;
-import io.mlog.cli.terminal.TimeSpan;
+import io.mlog.model.Elapsed;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class LiveView {
         String status =
                 age.compareTo(interval.plus(LATE)) > 0
                         ? "NOT UPDATED for %s: %s"
-                                .formatted(TimeSpan.text(age.toMillis()), now.problem())
+                                .formatted(Elapsed.of(age.toMillis()), now.problem())
                         : "Press q to quit. For complete findings, run mlog why cluster.";
         screen.draw(
                 SampleText.of(now.sample(), size.rows() - 1, size.columns()),

@@ -1,5 +1,6 @@
 package io.mlog.cli.top;
 
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.protocol.Finding;
 import java.time.Instant;
 import java.util.List;
@@ -36,5 +37,11 @@ record Sample(
             boolean partial) {}
 
     /** The lag is {@code partial} if it is unknown for some partitions. */
-    record Group(String group, String state, long records, long waitingMs, boolean partial) {}
+    record Group(
+            String group,
+            String state,
+            long records,
+            long waitingMs,
+            boolean partial,
+            Optional<PendingDeadLetters> pendingDeadLetters) {}
 }

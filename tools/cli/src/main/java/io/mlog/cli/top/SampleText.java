@@ -2,8 +2,9 @@ package io.mlog.cli.top;
 
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.cli.terminal.TimeSpan;
-import io.mlog.services.text.ByteSize;
+import io.mlog.client.PendingDeadLetters;
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -107,13 +108,24 @@ final class SampleText {
     }
 
     private static List<String> groups(Sample sample, int nameColumns) {
-        Table table = new Table("GROUP", "LAG (RECORDS)", "LAG (TIME)", "STATE");
+        boolean anyQueue =
+                sample.groups().stream().anyMatch(group -> group.pendingDeadLetters().isPresent());
+        Table table =
+                new Table(
+                        "GROUP",
+                        "LAG (RECORDS)",
+                        "LAG (TIME)",
+                        "STATE",
+                        anyQueue ? "DEAD LETTERS" : "");
         for (Sample.Group group : sample.groups()) {
             table.row(
                     name(group.group(), nameColumns),
                     group.records() + (group.partial() ? "+" : ""),
-                    TimeSpan.text(group.waitingMs()),
-                    group.state());
+                    Elapsed.of(group.waitingMs()),
+                    group.state(),
+                    group.pendingDeadLetters()
+                            .map(PendingDeadLetters::text)
+                            .orElse(anyQueue ? "-" : ""));
         }
         return sample.groups().isEmpty()
                 ? List.of("No groups reported.")

@@ -54,7 +54,14 @@ final class DeleteRecordsCommand implements Callable<Integer> {
             if (!confirm(admin, before)) {
                 return 1;
             }
-            long start = admin.deleteRecords(new TopicPartition(name, partition), beforeOffset);
+            long start =
+                    admin.inspect()
+                            .deletingRecords(
+                                    name,
+                                    () ->
+                                            admin.deleteRecords(
+                                                    new TopicPartition(name, partition),
+                                                    beforeOffset));
             output.tell(
                     "%s-%d now starts at offset %d".formatted(name, partition, start),
                     "topic",

@@ -19,18 +19,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Deletes a topic with all its records. */
+/** Deletes topics with all their records. */
 @Command(
         name = "delete",
         description = {
-            "Delete a topic and all its records.",
+            "Delete topics and all their records.",
             "'mlog topic undelete' brings it back during undelete-window-ms. A cluster link copies a following topic again, unless you first exclude the topic with 'mlog link alter'."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog topic delete orders",
-            "  mlog topic delete orders --if-exists",
+            "  mlog topic delete orders payments --if-exists",
             "  mlog topic delete orders --permanently"
         })
 final class DeleteTopicCommand implements Callable<Integer> {
@@ -38,7 +38,7 @@ final class DeleteTopicCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private Confirmation confirmation = new Confirmation();
-    @Mixin private TopicOption topic = new TopicOption();
+    @Mixin private TopicsOption topics = new TopicsOption();
 
     @Option(names = "--if-exists", description = "Succeed if the topic does not exist.")
     private boolean ifExists;
@@ -52,14 +52,22 @@ final class DeleteTopicCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        String name = topic.name();
+        List<String> names = topics.names();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            // A permanent deletion has its own question for each topic, which may already be
+            // deleted.
+            if (!permanently && !confirm(admin, names)) {
+                return 1;
+            }
+            return topics.each(name -> deleteIfPresent(admin, name));
+        }
+    }
+
+    private int deleteIfPresent(AdminClient admin, String name) throws InterruptedException {
+        try {
             AfterDeletion after = new AfterDeletion(admin.deletedTopics(), name);
             if (permanently) {
                 return deletePermanently(admin, after);
-            }
-            if (!confirm(admin, name)) {
-                return 1;
             }
             delete(admin, name);
             after.undoHint().ifPresent(this::say);
@@ -94,7 +102,7 @@ final class DeleteTopicCommand implements Callable<Integer> {
                             .formatted(name, DeletedText.time(deleted.sinceMs()).orElseThrow()));
             return confirmation.ask(connect, admin) ? discard(after, deleted.topicId()) : 1;
         }
-        if (!confirm(admin, name)) {
+        if (!confirm(admin, List.of(name))) {
             return 1;
         }
         delete(admin, name);
@@ -102,13 +110,16 @@ final class DeleteTopicCommand implements Callable<Integer> {
     }
 
     /** Without a preview the deletion is expected to fail, but the topic may appear meanwhile. */
-    private boolean confirm(AdminClient admin, String name) {
-        List<String> preview = new LossCheck(admin).ofDeletion(name, permanently);
+    private boolean confirm(AdminClient admin, List<String> names) {
+        List<String> preview = new LossCheck(admin).ofDeletion(names, permanently);
         return preview.isEmpty()
                 ? confirmation.askIfInteractive(
                         connect,
                         admin,
-                        "This deletes topic %s and all its records.".formatted(name))
+                        (names.size() == 1
+                                        ? "This deletes topic %s and all its records."
+                                        : "This deletes the topics %s and all their records.")
+                                .formatted(String.join(", ", names)))
                 : confirmation.warnAndAsk(connect, admin, preview);
     }
 

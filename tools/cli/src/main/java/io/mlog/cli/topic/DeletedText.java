@@ -2,11 +2,11 @@ package io.mlog.cli.topic;
 
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.ByteSize;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics.Discard;
 import io.mlog.protocol.ListDeletedTopics.Entry;
-import io.mlog.services.text.ByteSize;
 import io.mlog.services.text.JsonText;
 import java.time.Instant;
 import java.util.ArrayList;

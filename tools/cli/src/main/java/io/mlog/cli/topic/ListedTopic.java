@@ -1,16 +1,17 @@
 package io.mlog.cli.topic;
 
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.ByteSize;
 import io.mlog.model.InternalTopics;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.TopicHealth;
 import io.mlog.services.text.JsonText;
+import io.mlog.services.text.Unit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -90,7 +91,9 @@ record ListedTopic(ListTopics.Topic topic, Optional<DescribeLoad.Topic> load) {
 
     private String size(ToLongFunction<DescribeLoad.Topic> bytes) {
         return load.filter(known -> known.led() > 0)
-                .map(known -> (isComplete(known) ? "" : ">=") + bytes(bytes.applyAsLong(known)))
+                .map(known ->
+                        (isComplete(known) ? "" : ">=")
+                                + ByteSize.of(bytes.applyAsLong(known)).replace(" ", ""))
                 .orElse(NONE);
     }
 
@@ -104,28 +107,11 @@ record ListedTopic(ListTopics.Topic topic, Optional<DescribeLoad.Topic> load) {
             limits.add("compact");
         }
         if (retention.deletes() && retention.ms() >= 0) {
-            limits.add(duration(retention.ms()));
+            limits.add(Unit.exact("retention.ms", Long.toString(retention.ms())));
         }
         if (retention.deletes() && retention.bytes() >= 0) {
-            limits.add(bytes(retention.bytes()));
+            limits.add(Unit.exact("retention.bytes", Long.toString(retention.bytes())));
         }
         return limits.isEmpty() ? "unlimited" : String.join(",", limits);
-    }
-
-    private static String duration(long ms) {
-        return scaled(ms, List.of("ms", "s", "m", "h", "d"), 1000, 60, 60, 24);
-    }
-
-    private static String bytes(long bytes) {
-        return scaled(bytes, List.of("B", "KiB", "MiB", "GiB", "TiB"), 1024, 1024, 1024, 1024);
-    }
-
-    private static String scaled(long amount, List<String> units, int... factors) {
-        double value = (double) amount;
-        int unit = 0;
-        while (unit < factors.length && value >= factors[unit]) {
-            value /= factors[unit++];
-        }
-        return String.format(Locale.ROOT, "%.1f", value).replace(".0", "") + units.get(unit);
     }
 }

@@ -104,14 +104,15 @@ record Purge(DescribeTopic.Response topic, List<Range> ranges) {
      * Deletes the records. An empty partition also gets a request, which completes an earlier
      * deletion that timed out.
      */
-    void run(AdminClient admin) {
+    List<Long> run(AdminClient admin) {
         DescribeTopic.Response now = admin.describeTopic(topic.topic());
         if (!now.topicId().equals(topic.topicId())) {
             throw rejected(topic.topic(), "It has been deleted and created again.");
         }
         check(now);
         try {
-            concurrently(ranges, range -> admin.deleteRecords(range.partition(), range.end()));
+            return concurrently(
+                    ranges, range -> admin.deleteRecords(range.partition(), range.end()));
         } catch (MlogException e) {
             if (e.code() == ErrorCode.TOPIC_AUTHORIZATION_FAILED
                     || e.code() == ErrorCode.POLICY_VIOLATION) {

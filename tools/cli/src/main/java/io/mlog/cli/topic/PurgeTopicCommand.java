@@ -53,7 +53,7 @@ final class PurgeTopicCommand implements Callable<Integer> {
             if (!confirmation.ask(connect, admin)) {
                 return 1;
             }
-            purge.run(admin);
+            admin.inspect().deletingRecords(name, () -> purge.run(admin));
             output.tell(
                     held.isEmpty()
                             ? "purged " + name

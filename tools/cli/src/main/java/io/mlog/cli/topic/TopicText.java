@@ -2,6 +2,7 @@ package io.mlog.cli.topic;
 
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.Elapsed;
 import io.mlog.model.Plural;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.CreateTopic;
@@ -10,8 +11,8 @@ import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.ListReassignments;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.Refusal;
+import io.mlog.services.text.Unit;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The description of topics for people. */
@@ -37,7 +38,7 @@ final class TopicText {
                         Plural.of(topic.partitions(), "partition"),
                         topic.configs().isEmpty()
                                 ? "default configuration"
-                                : Printable.of(new TreeMap<>(topic.configs()).toString()));
+                                : Printable.of(Unit.exact(topic.configs()).toString()));
     }
 
     static String describe(DescribeTopic.Response topic, boolean all) {
@@ -91,7 +92,7 @@ final class TopicText {
                         remote.endOffset(),
                         remote.sizeBytes(),
                         remote.waitingBytes(),
-                        remote.waitingMs() / 1000 + " s",
+                        Elapsed.of(remote.waitingMs()),
                         state(remote));
             }
         }
@@ -110,8 +111,11 @@ final class TopicText {
                         .filter(config -> all || !config.source().equals("default"))
                         .toList();
         Table table = new Table("CONFIG", "VALUE", "SOURCE");
-        shown.forEach(
-                config -> table.row(config.name(), config.value().orElse(NONE), config.source()));
+        shown.forEach(config ->
+                table.row(
+                        config.name(),
+                        Unit.exact(config.name(), config.value().orElse(NONE)),
+                        config.source()));
         if (shown.size() == configs.size()) {
             return table.text();
         }

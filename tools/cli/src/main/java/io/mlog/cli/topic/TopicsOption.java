@@ -53,11 +53,24 @@ public final class TopicsOption {
      * @return the exit code
      */
     int forEach(Consumer<String> action) {
+        return each(name -> {
+            action.accept(name);
+            return 0;
+        });
+    }
+
+    /** An action that has an exit code. */
+    interface Action<E extends Exception> {
+        int run(String topic) throws E;
+    }
+
+    /** Like {@link #forEach}, and returns the highest exit code. */
+    <E extends Exception> int each(Action<E> action) throws E {
         List<String> names = names();
         int exit = 0;
         for (String name : names) {
             try {
-                action.accept(name);
+                exit = Math.max(exit, action.run(name));
             } catch (MlogException e) {
                 if (names.size() == 1 || !concernsOneTopic(e.code())) {
                     throw e;

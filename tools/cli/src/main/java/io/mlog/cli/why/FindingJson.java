@@ -1,5 +1,6 @@
 package io.mlog.cli.why;
 
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,17 @@ public final class FindingJson {
     /** An object for each. */
     public static List<Map<String, Object>> of(List<Finding> findings) {
         return findings.stream().map(FindingJson::object).toList();
+    }
+
+    /** The same with the field {@code remedies}. */
+    static List<Map<String, Object>> withRemedies(List<Diagnosis> diagnoses) {
+        return diagnoses.stream()
+                .map(each -> {
+                    Map<String, Object> object = object(each.finding());
+                    object.put("remedies", each.remedies());
+                    return object;
+                })
+                .toList();
     }
 
     private static Map<String, Object> object(Finding finding) {

@@ -4,11 +4,13 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
+import io.mlog.client.Examination;
 import io.mlog.client.Inspector;
 import io.mlog.client.Survey;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +78,11 @@ public final class WhyCommand implements Callable<Integer> {
                             : "'cluster' takes no name: remove '%s'".formatted(name));
         }
         List<String> sentences;
+        List<Diagnosis> diagnoses;
         List<Finding> findings;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            findings = findings(admin.inspect());
+            diagnoses = diagnoses(admin.inspect());
+            findings = Diagnosis.findings(diagnoses);
             sentences =
                     switch (kind) {
                         case CLUSTER -> clusterSentences(findings);
@@ -97,7 +101,7 @@ public final class WhyCommand implements Callable<Integer> {
                 "sentences",
                 sentences,
                 "findings",
-                FindingJson.of(findings));
+                FindingJson.withRemedies(diagnoses));
         return 0;
     }
 
@@ -106,7 +110,10 @@ public final class WhyCommand implements Callable<Integer> {
         if (findings.stream().anyMatch(each -> each.cause().equals(Finding.NOT_CHECKED))) {
             sentences.add("Not everything could be checked.");
         } else if (findings.stream().allMatch(each -> each.level().equals(Finding.NOTE))) {
-            sentences.add("No problems found.");
+            sentences.add(
+                    findings.stream().anyMatch(Survey::isOfFailedJobs)
+                            ? "The cluster is healthy, but some jobs have failed."
+                            : "No problems found.");
         }
         findings.forEach(each -> sentences.add(each.sentence()));
         return sentences;
@@ -124,17 +131,20 @@ public final class WhyCommand implements Callable<Integer> {
         return new TopicPartition(name.substring(0, dash), Integer.parseInt(number));
     }
 
-    private List<Finding> findings(Inspector inspector) {
+    private List<Diagnosis> diagnoses(Inspector inspector) {
         try {
             return switch (kind) {
                 case CLUSTER -> {
-                    Survey survey = inspector.survey();
-                    yield Stream.concat(survey.findings().stream(), survey.notes().stream())
-                            .toList();
+                    Examination all = inspector.examine(_ -> true);
+                    yield all.diagnoses(
+                            Stream.concat(
+                                            all.survey().findings().stream(),
+                                            all.survey().notes().stream())
+                                    .toList());
                 }
-                case TOPIC -> inspector.findings(name);
-                case PARTITION -> inspector.findings(partition());
-                case GROUP -> inspector.groupFindings(inspector.lag(name));
+                case TOPIC -> inspector.diagnoses(name);
+                case PARTITION -> inspector.diagnoses(partition());
+                case GROUP -> inspector.diagnoses(inspector.lag(name));
             };
         } catch (MlogException e) {
             if (kind == Kind.TOPIC && e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {

@@ -32,7 +32,7 @@ class ManifestReaderTest {
     void aClusterThatIsEmptyMisspelledOrAmbiguousIsAnError(String text) {
         read(text);
 
-        assertThat(problems.lines("f")).isNotEmpty();
+        assertThat(problems.lines()).isNotEmpty();
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class ManifestReaderTest {
                                                         .getBytes(Charset.forName(encoding))),
                                         "f"));
 
-        assertThat(problems.lines("f")).isEmpty();
+        assertThat(problems.lines()).isEmpty();
         assertThat(file.topics()).containsOnlyKeys("no", "1.10", "null", "007");
         assertThat(file.topics().values())
                 .flatExtracting(topic -> topic.configs().values())
@@ -108,13 +108,13 @@ class ManifestReaderTest {
                     """)
     void anErrorGivesItsLine(String text, String error) {
         read(text.replace('~', '\n'));
-        assertThat(problems.lines("f")).singleElement().asString().startsWith("f:" + error);
+        assertThat(problems.lines()).singleElement().asString().startsWith("f:" + error);
     }
 
     @Test
     void rejectsDeepNesting() {
         read("[".repeat(1_000_000));
-        assertThat(problems.lines("f"))
+        assertThat(problems.lines())
                 .containsExactly("f:1: the file is nested more than 20 levels deep");
     }
 
@@ -125,7 +125,7 @@ class ManifestReaderTest {
                         + IntStream.range(0, 60)
                                 .mapToObj(i -> "a%d: &a%1$d [*a%2$d, *a%2$d]\n".formatted(i + 1, i))
                                 .collect(Collectors.joining()));
-        assertThat(problems.lines("f"))
+        assertThat(problems.lines())
                 .singleElement()
                 .asString()
                 .contains("with its aliases expanded");
@@ -152,16 +152,34 @@ class ManifestReaderTest {
             })
     void writtenTextIsReadBackUnchanged(String text) {
         Yaml read =
-                YamlReader.read(YamlWriter.write(Map.of(text, text, "list", List.of(text)), true));
+                YamlReader.read(
+                        YamlWriter.write(Map.of(text, text, "list", List.of(text)), true), 1);
         String escaped = YamlWriter.write(Map.of("a", text + "\n"), false);
 
         assertThat(escaped).isASCII();
-        assertThat(YamlReader.read(escaped).require("a").text()).isEqualTo(text + "\n");
+        assertThat(YamlReader.read(escaped, 1).require("a").text()).isEqualTo(text + "\n");
         assertThat(read.require(text).text()).isEqualTo(text);
         assertThat(read.require("list").items()).extracting(Yaml::text).containsExactly(text);
     }
 
+    @Test
+    void theMergeKeyOfYqIsAcceptedAndASecondMergeKeyIsRejected() {
+        String topics =
+                "topics:\n  a: &a {partitions: 3}\n  b: &b {partitions: 5}\n  c:\n    !!merge <<: *a\n";
+
+        assertThat(read(topics).topics().get("c").partitions()).hasValue(3);
+        assertThat(problems.lines()).isEmpty();
+
+        read(topics + "    <<: *b\n");
+        assertThat(problems.lines())
+                .singleElement()
+                .asString()
+                .startsWith("f:6: a mapping can have only one merge key");
+    }
+
     private Manifest read(String text) {
-        return new ManifestReader(Path.of("f"), problems).read(text);
+        ManifestReader reader = new ManifestReader(problems, Integer.MAX_VALUE);
+        reader.read(Path.of("f"), "f", text);
+        return reader.manifest();
     }
 }

@@ -116,7 +116,9 @@ class TopicPlannerTest {
     }
 
     private Plan prune(String text) {
-        Manifest file = new ManifestReader(Path.of("f"), problems).read(text + "\nprefixes: ['']");
+        ManifestReader reader = new ManifestReader(problems, Integer.MAX_VALUE);
+        reader.read(Path.of("f"), "f", text + "\nprefixes: ['']");
+        Manifest file = reader.manifest();
         Resource cluster =
                 new Resource(ResourceType.CLUSTER_NAME, settings, 0, 0, false, false, false, false);
         Plan plan = new Plan(problems, true);
@@ -127,9 +129,10 @@ class TopicPlannerTest {
                         new Resources(
                                 new TreeMap<>(Map.of(cluster.name(), cluster)),
                                 Map.of("retention-ms", "50"),
-                                false))
+                                false),
+                        new Resources(new TreeMap<>(), Map.of(), false))
                 .plan();
-        assertThat(problems.lines("f")).isEmpty();
+        assertThat(problems.lines()).isEmpty();
         return plan;
     }
 }

@@ -42,7 +42,7 @@ class GroupTextTest {
 
     @Test
     void aDescriptionShowsLagMembersAndWhatHappened() {
-        assertThat(GroupText.describe(GROUP))
+        assertThat(GroupText.describe(GROUP, Map.of()))
                 .isEqualTo(
                         """
                         group billing   consumer   Stable   epoch 3   assignor uniform   coordinator node-2
@@ -65,13 +65,13 @@ class GroupTextTest {
                 new DescribeGroup.Response(
                         "a\033b", "node-2", "classic", "Empty", "", 0, "c\nd", List.of(), List.of(),
                         List.of());
-        assertThat(GroupText.describe(new GroupOverview(group, Map.of())))
+        assertThat(GroupText.describe(new GroupOverview(group, Map.of()), Map.of()))
                 .contains("group a\\u001bb ", "assignor c\\u000ad ");
     }
 
     @Test
     void scriptsAreToldTheSame() {
-        assertThat(GroupJson.of(GROUP))
+        assertThat(GroupJson.of(GROUP, Map.of()))
                 .startsWith(
                         "{\"group\":\"billing\",\"groupType\":\"consumer\",\"state\":\"Stable\",\"protocolType\":\"consumer\",\"epoch\":3,")
                 .contains(
@@ -82,15 +82,16 @@ class GroupTextTest {
 
     @Test
     void groupsAreListedAndNoneIsSaid() {
-        assertThat(GroupText.list(List.of(), Map.of())).isEqualTo("no groups\n");
+        assertThat(GroupText.list(List.of(), Map.of(), Map.of())).isEqualTo("no groups\n");
         assertThat(
                         GroupText.list(
                                 List.of(new ListGroups.Group("billing", "classic", "Empty", "")),
+                                Map.of(),
                                 Map.of()))
                 .isEqualTo(
                         """
-                        GROUP    TYPE     STATE  PROTOCOL TYPE
-                        billing  classic  Empty  -
+                        GROUP    TYPE     STATE  PROTOCOL TYPE  LAG
+                        billing  classic  Empty  -              -
                         """);
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.ShareProgress;
 import io.mlog.client.why.ShareProgress.Partition;
@@ -74,12 +75,24 @@ class ShareTextTest {
                         new ListGroups.Group("billing", "classic", "Empty", ""),
                         new ListGroups.Group("workers", "share", "Stable", "share"));
 
-        assertThat(GroupText.list(groups, Map.of("workers", SHARE)))
+        var group =
+                new DescribeGroup.Response(
+                        "workers", "node-1", "share", "Stable", "share", 3, "simple", List.of(),
+                        List.of(), List.of());
+        var pending = new PendingDeadLetters("dlq", 5, PendingDeadLetters.Accuracy.AT_MOST, 0);
+
+        assertThat(
+                        GroupText.list(
+                                groups,
+                                Map.of(
+                                        "workers",
+                                        new GroupLag(group, Map.of(), 0, Optional.of(SHARE))),
+                                Map.of("workers", pending)))
                 .isEqualTo(
                         """
-                        GROUP    TYPE     STATE   PROTOCOL TYPE  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD-LETTER TOPIC  DEAD LETTERS  DISCARDED
-                        billing  classic  Empty   -              -        -          -             -                  -             -
-                        workers  share    Stable  share          40+      3+         6+            dlq.\\u000a         7+            8+
+                        GROUP    TYPE     STATE   PROTOCOL TYPE  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD-LETTER TOPIC  DEAD LETTERS  DISCARDED  PENDING DEAD LETTERS  LAG
+                        billing  classic  Empty   -              -        -          -             -                  -             -          -                     -
+                        workers  share    Stable  share          40+      3+         6+            dlq.\\u000a         7+            8+         <=5                   0+
                         + marks a total that lacks some partitions: see mlog why group
                         """);
     }
@@ -91,7 +104,11 @@ class ShareTextTest {
                         "workers", "node-1", "share", "Empty", "share", 3, "simple", List.of(),
                         List.of(), List.of());
 
-        assertThat(GroupJson.of(new GroupLag(group, Map.of(), 0, Optional.of(SHARE)), SHARE))
+        assertThat(
+                        GroupJson.of(
+                                new GroupLag(group, Map.of(), 0, Optional.of(SHARE)),
+                                SHARE,
+                                Optional.empty()))
                 .startsWith("{\"group\":\"workers\",\"groupType\":\"share\",\"state\":\"Empty\",")
                 .contains(
                         "{\"topic\":\"jobs\",\"partition\":0,\"offset\":17,\"end\":null,\"lag\":40,\"committedAtMs\":-1,\"memberId\":null,\"backlog\":40,\"inFlight\":3,",

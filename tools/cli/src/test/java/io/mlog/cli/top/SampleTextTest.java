@@ -24,7 +24,9 @@ class SampleTextTest {
                                     new Sample.Topic(
                                             "long".repeat(50) + i, 3, Optional.of(12.5), 0, false))
                             .toList(),
-                    List.of(new Sample.Group("bill\033ing", "Stable", 7, 0, true)));
+                    List.of(
+                            new Sample.Group(
+                                    "bill\033ing", "Stable", 7, 0, true, Optional.empty())));
 
     @ParameterizedTest
     @CsvSource({"0,80", "3,10", "9,40", "24,80", "200,300"})

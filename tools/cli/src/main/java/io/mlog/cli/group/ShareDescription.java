@@ -1,0 +1,29 @@
+package io.mlog.cli.group;
+
+import io.mlog.client.AdminClient;
+import io.mlog.client.PendingDeadLetters;
+import io.mlog.client.why.GroupLag;
+import io.mlog.client.why.ShareProgress;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The description of a share group, for {@code mlog group describe} and {@code mlog queue
+ * describe}.
+ */
+public final class ShareDescription {
+    private ShareDescription() {}
+
+    /** Counts the pending dead letters, and returns whole lines. Blocks. */
+    public static String of(AdminClient admin, GroupLag lag, ShareProgress share, boolean json) {
+        Optional<PendingDeadLetters> pending =
+                admin.inspect().deadLetters(List.of(lag)).values().stream().findFirst();
+        return json
+                ? GroupJson.of(lag, share, pending) + "\n"
+                : GroupText.describe(
+                        lag.group(),
+                        ShareText.deliveries(share)
+                                + pending.map(each -> "pending dead letters: " + each.text() + "\n")
+                                        .orElse(""));
+    }
+}

@@ -1,0 +1,156 @@
+package io.mlog.cli.top;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.cli.terminal.Table;
+import io.mlog.client.AdminClient;
+import io.mlog.client.ClientList;
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
+import io.mlog.protocol.ListClients;
+import io.mlog.protocol.ListClients.Client;
+import io.mlog.services.text.JsonText;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Lists who is connected. */
+@Command(
+        name = "clients",
+        description = {
+            "List the connected clients, and those that have left within the last hour.",
+            "A row adds up the connections with the same principal, address, client ID and library. In TOPICS, > marks a topic that the client produces to, and < one that it consumes. The command needs DESCRIBE on the cluster."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog clients",
+            "  mlog clients --topic orders",
+            "  mlog clients --user billing --output json"
+        })
+public final class ClientsCommand implements Callable<Integer> {
+    private static final int MAX_TOPICS = 3;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description = "Show only the clients that have used this topic.")
+    private Optional<String> topic = Optional.empty();
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "Show only the clients of this user.")
+    private Optional<String> user = Optional.empty();
+
+    @Override
+    public Integer call() {
+        ClientList list;
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            list =
+                    admin.inspect()
+                            .clients(
+                                    new ListClients.Request(
+                                            topic,
+                                            user.map(name ->
+                                                    Principals.isWellFormed(name)
+                                                            ? name
+                                                            : Principals.ofUser(name))));
+        } catch (MlogException e) {
+            throw e.code() == ErrorCode.UNKNOWN_TYPE
+                    ? new MlogException(
+                            e.code(),
+                            "this command needs brokers of version 0.4.0 or later: upgrade the brokers")
+                    : e;
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (output.isJson()) {
+            list.clients().forEach(client -> out.println(JsonText.of(client)));
+        } else {
+            out.print(
+                    list.clients().isEmpty()
+                            ? "no clients\n"
+                            : table(list.clients(), System.currentTimeMillis()));
+        }
+        out.flush();
+        list.gaps()
+                .forEach(gap ->
+                        spec.commandLine().getErr().println("warning: " + Printable.of(gap)));
+        spec.commandLine().getErr().flush();
+        return 0;
+    }
+
+    private static String table(List<Client> clients, long nowMs) {
+        Table table =
+                new Table(
+                        "PRINCIPAL",
+                        "ADDRESS",
+                        "CLIENT ID",
+                        "LIBRARY",
+                        "STATE",
+                        "IN/S",
+                        "OUT/S",
+                        "TOPICS",
+                        "LAST ERROR");
+        for (Client client : clients) {
+            table.row(
+                    client.principal(),
+                    client.host(),
+                    orNone(client.clientId()),
+                    orNone(client.library()),
+                    state(client, nowMs),
+                    ByteSize.of(client.bytesInPerSecond()),
+                    ByteSize.of(client.bytesOutPerSecond()),
+                    orNone(topics(client)),
+                    client.lastError()
+                            .map(last ->
+                                    "%s in %s%s, %s ago"
+                                            .formatted(
+                                                    last.error(),
+                                                    last.request(),
+                                                    last.topic().isEmpty()
+                                                            ? ""
+                                                            : " for " + last.topic(),
+                                                    Elapsed.of(nowMs - last.atMs())))
+                            .orElse("-"));
+        }
+        return table.text();
+    }
+
+    private static String state(Client client, long nowMs) {
+        if (client.connections() == 0) {
+            return "left, seen " + Elapsed.of(nowMs - client.lastSeenMs()) + " ago";
+        }
+        return client.throttled() ? "throttled" : "connected";
+    }
+
+    private static String topics(Client client) {
+        return client.topics().stream()
+                        .limit(MAX_TOPICS)
+                        .map(use ->
+                                (use.produces() ? ">" : "")
+                                        + (use.consumes() ? "<" : "")
+                                        + use.topic())
+                        .collect(Collectors.joining(","))
+                + (client.topics().size() > MAX_TOPICS || client.moreTopics() ? ",..." : "");
+    }
+
+    private static String orNone(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+}
