@@ -1,5 +1,6 @@
 package io.mlog.console;
 
+import io.mlog.client.Examination;
 import io.mlog.client.LagEstimate;
 import io.mlog.client.Survey;
 import io.mlog.model.InternalTopics;
@@ -34,7 +35,8 @@ final class ClusterViews {
             boolean mayChange,
             boolean logins,
             boolean session,
-            String broker) {}
+            String broker,
+            boolean secure) {}
 
     record Identity(String id, Optional<String> name) {}
 
@@ -42,7 +44,7 @@ final class ClusterViews {
      * {@code unexamined} counts the groups that were not checked. The totals omit internal topics.
      */
     record Overview(
-            Rows<Finding> findings,
+            Rows<FindingRow> findings,
             Rows<GroupViews.Summary> groups,
             Rows<TopicViews.Summary> topics,
             long partitions,
@@ -51,7 +53,7 @@ final class ClusterViews {
             long remoteBytes,
             int brokers,
             long unexamined,
-            Rows<Finding> notes,
+            Rows<FindingRow> notes,
             boolean partial,
             long internalPartitions) {}
 
@@ -64,7 +66,8 @@ final class ClusterViews {
                 visitor.mayChange(),
                 visit.logins(),
                 visitor.hasSession(),
-                visit.address().toString());
+                visit.address().toString(),
+                visit.isSecure());
     }
 
     static Identity identity(Visit visit) {
@@ -85,12 +88,13 @@ final class ClusterViews {
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
         Set<String> listed = new HashSet<>();
-        Survey survey =
+        Examination examination =
                 visit.inspect()
-                        .survey(group -> {
+                        .examine(group -> {
                             listed.add(group.group());
                             return examined.contains(group.group());
                         });
+        Survey survey = examination.survey();
         Visit.Look look = visit.look(survey::topics);
         List<DescribeLoad.Topic> topics =
                 survey.topics().stream()
@@ -101,7 +105,7 @@ final class ClusterViews {
                                         .reversed())
                         .toList();
         return new Overview(
-                bounded(survey.findings()),
+                rows(examination, survey.findings()),
                 new Rows<>(
                         Math.max(groups.size(), survey.groups().size()),
                         survey.groups().stream()
@@ -121,7 +125,7 @@ final class ClusterViews {
                 topics.stream().mapToLong(DescribeLoad.Topic::remoteBytes).sum(),
                 survey.brokers().size(),
                 listed.stream().filter(group -> !examined.contains(group)).count(),
-                bounded(survey.notes()),
+                rows(examination, survey.notes()),
                 survey.isPartial(),
                 survey.topics().stream()
                         .filter(topic -> InternalTopics.contains(topic.name()))
@@ -136,6 +140,11 @@ final class ClusterViews {
         } catch (MlogException unavailable) {
             return List.of();
         }
+    }
+
+    private static Rows<FindingRow> rows(Examination examination, List<Finding> findings) {
+        return new Rows<>(
+                findings.size(), FindingRow.of(examination.diagnoses(bounded(findings).rows())));
     }
 
     /** The limit applies to each cause, so that a frequent cause cannot hide another. */

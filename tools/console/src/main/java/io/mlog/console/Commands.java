@@ -56,7 +56,12 @@ final class Commands {
     }
 
     static long deleteRecords(Visit visit, Query query) {
-        return visit.admin().deleteRecords(query.partition(), query.number("offset"));
+        return visit.inspect()
+                .deletingRecords(
+                        query.partition().topic(),
+                        () ->
+                                visit.admin()
+                                        .deleteRecords(query.partition(), query.number("offset")));
     }
 
     static String deleteGroup(Visit visit, Query query) {

@@ -83,6 +83,7 @@ public final class Console implements Pages, AutoCloseable {
                             Kind.QUESTION,
                             RecordViews::follow,
                             onTopic(Permission.READ_TOPIC)),
+                    route("clients", Kind.READ, ClientViews::list),
                     route("groups", Kind.READ, GroupViews::list),
                     route("group", Kind.READ, GroupViews::one),
                     route("plan", Kind.READ, GroupViews::plan),
@@ -107,6 +108,8 @@ public final class Console implements Pages, AutoCloseable {
                     route("schema-sample", Kind.READ, SchemaViews::sample),
                     route("check-schema", Kind.QUESTION, SchemaCommands::check),
                     route("register-schema", Kind.COMMAND, SchemaCommands::register),
+                    route("set-compatibility", Kind.COMMAND, SchemaCommands::setCompatibility),
+                    route("delete-schema-version", Kind.COMMAND, SchemaCommands::deleteVersion),
                     route("history", Kind.READ, Charts::read),
                     route("reassignments", Kind.READ, BrokerViews::reassignments),
                     route("transactions", Kind.READ, TransactionViews::list),
@@ -234,7 +237,7 @@ public final class Console implements Pages, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
+    public CompletableFuture<GroupCounts> countGroupFindings() {
         return CompletableFuture.supplyAsync(
                 () ->
                         memory.run(account -> {

@@ -2,15 +2,20 @@ package io.mlog.console;
 
 import io.mlog.client.Inspector;
 import io.mlog.client.LagEstimate;
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.why.GroupLag;
+import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.services.GroupListing;
 import io.mlog.services.Pages.FindingKind;
+import io.mlog.services.Pages.GroupCounts;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Counts the findings about groups for the broker's metrics, a few groups at a time. Blocks. */
 final class GroupFindingCounts {
@@ -20,7 +25,7 @@ final class GroupFindingCounts {
     private GroupFindingCounts() {}
 
     /** The groups that were not examined count as notes with the cause GROUPS_UNKNOWN. */
-    static Map<FindingKind, Integer> of(Inspector inspector) {
+    static GroupCounts of(Inspector inspector) {
         List<LagEstimate> all = inspector.estimateLags(Optional.empty(), true);
         // Describing an unloaded group would load it.
         List<String> chosen =
@@ -31,21 +36,28 @@ final class GroupFindingCounts {
                         .map(each -> each.group().group())
                         .toList();
         Map<FindingKind, Integer> counts = new HashMap<>();
+        Map<String, Long> pending = new TreeMap<>();
         int unexamined = all.size();
         for (int from = 0; from < chosen.size(); from += AT_ONCE) {
             Set<String> some =
                     Set.copyOf(chosen.subList(from, Math.min(chosen.size(), from + AT_ONCE)));
-            for (GroupLag lag : inspector.lags(group -> some.contains(group.group()))) {
+            List<GroupLag> lags = inspector.lags(group -> some.contains(group.group()));
+            Map<String, PendingDeadLetters> deadLetters = inspector.deadLetters(lags);
+            for (GroupLag lag : lags) {
                 unexamined--;
-                lag.findings()
-                        .forEach(each ->
-                                counts.merge(
-                                        new FindingKind(each.cause(), each.level()),
-                                        1,
-                                        Integer::sum));
+                List<Finding> findings = new ArrayList<>(lag.findings());
+                PendingDeadLetters own = deadLetters.get(lag.group().group());
+                if (own != null) {
+                    findings.addAll(Diagnosis.findings(own.diagnoses(lag)));
+                    if (own.accuracy() != PendingDeadLetters.Accuracy.UNKNOWN) {
+                        pending.put(lag.group().group(), own.count());
+                    }
+                }
+                findings.forEach(each ->
+                        counts.merge(new FindingKind(each.cause(), each.level()), 1, Integer::sum));
             }
         }
         counts.put(new FindingKind("GROUPS_UNKNOWN", Finding.NOTE), unexamined);
-        return counts;
+        return new GroupCounts(counts, pending);
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingInt;
 import static java.util.Comparator.comparingLong;
 
 import io.mlog.client.LagEstimate;
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.client.why.GroupLag;
@@ -73,7 +74,7 @@ final class GroupViews {
             return new Summary(
                     lag.group().group(),
                     lag.group().members().size(),
-                    !lag.lags().isEmpty(),
+                    lag.lags().size() > lag.uncommitted().size(),
                     lag.isPartial(),
                     lag.records(),
                     lag.waitingMs(),
@@ -82,11 +83,21 @@ final class GroupViews {
         }
     }
 
-    record Listed(Summary summary, Optional<Finding> finding) {
-        static Listed of(GroupLag lag) {
-            return new Listed(Summary.of(lag), lag.findings().stream().findFirst());
+    record Listed(
+            Summary summary, Optional<Finding> finding, Optional<PendingDeadLetters> pending) {
+        static List<Listed> of(Visit visit, List<GroupLag> lags) {
+            Map<String, PendingDeadLetters> deadLetters = visit.inspect().deadLetters(lags);
+            return lags.stream()
+                    .map(lag ->
+                            new Listed(
+                                    Summary.of(lag),
+                                    lag.findings().stream().findFirst(),
+                                    Optional.ofNullable(deadLetters.get(lag.group().group()))))
+                    .toList();
         }
     }
+
+    record Uncommitted(TopicPartition partition, long records) {}
 
     record Place(
             TopicPartition partition,
@@ -102,12 +113,14 @@ final class GroupViews {
     record Group(
             Summary summary,
             String state,
-            List<Finding> findings,
+            List<FindingRow> findings,
             List<String> topics,
             Rows<Place> places,
             List<Member> members,
             List<DescribeGroup.Event> events,
-            Optional<ShareViews.Details> share) {}
+            Optional<ShareViews.Details> share,
+            Optional<PendingDeadLetters> pending,
+            List<Uncommitted> uncommitted) {}
 
     private static Comparator<GroupLag> byTotal(ToLongFunction<ShareViews.Totals> total) {
         return comparing(
@@ -134,14 +147,16 @@ final class GroupViews {
     static Rows<Listed> list(Visit visit, Query query) {
         String column = query.optional("sort").orElse("name").replace("-", "");
         if (!ESTIMATED_COLUMNS.containsKey(column)) {
-            return Rows.of(
-                    visit.allLags().stream()
-                            .filter(lag -> query.likes(lag.group().group()))
-                            .sorted(comparing(lag -> lag.group().group()))
-                            .toList(),
-                    query,
-                    COLUMNS,
-                    Listed::of);
+            Rows<GroupLag> sorted =
+                    Rows.of(
+                            visit.allLags().stream()
+                                    .filter(lag -> query.likes(lag.group().group()))
+                                    .sorted(comparing(lag -> lag.group().group()))
+                                    .toList(),
+                            query,
+                            COLUMNS,
+                            lag -> lag);
+            return new Rows<>(sorted.all(), Listed.of(visit, sorted.rows()));
         }
         Rows<String> page =
                 Rows.of(
@@ -164,9 +179,7 @@ final class GroupViews {
                             lag -> column.equals("records") ? lag.records() : lag.waitingMs());
             lags.sort(query.text("sort").startsWith("-") ? order.reversed() : order);
         }
-        return new Rows<>(
-                page.all() - page.rows().size() + lags.size(),
-                lags.stream().map(Listed::of).toList());
+        return new Rows<>(page.all() - page.rows().size() + lags.size(), Listed.of(visit, lags));
     }
 
     static List<GroupLag> lags(Visit visit, Set<String> groups) {
@@ -189,7 +202,7 @@ final class GroupViews {
         return new Group(
                 Summary.of(lag),
                 group.state(),
-                visit.inspect().groupFindings(lag),
+                FindingRow.of(visit.inspect().diagnoses(lag)),
                 lag.share()
                         .map(share ->
                                 share.partitions().stream().map(ShareProgress.Partition::partition))
@@ -211,13 +224,19 @@ final class GroupViews {
                                         member.assigned().size()))
                         .toList(),
                 group.events().reversed().stream().limit(MAX_EVENTS).toList(),
-                lag.share().map(share -> ShareViews.details(lag, share, query)));
+                lag.share().map(share -> ShareViews.details(lag, share, query)),
+                visit.inspect().deadLetters(List.of(lag)).values().stream().findFirst(),
+                lag.uncommitted().entrySet().stream()
+                        .limit(Rows.MAX_ROWS)
+                        .map(each -> new Uncommitted(each.getKey(), each.getValue()))
+                        .toList());
     }
 
     private static Place place(GroupOverview.Place place, GroupLag lag) {
         return new Place(
                 place.partition(),
-                Optional.ofNullable(lag.lags().get(place.partition())),
+                Optional.ofNullable(lag.lags().get(place.partition()))
+                        .filter(_ -> place.committed().isPresent()),
                 lag.waitingMs(place.partition()),
                 place.committedAtMs(),
                 place.member().map(GroupViews::shortName));

@@ -28,6 +28,7 @@ final class ReplayViews {
     record Step(
             Map<String, Long> topics,
             long withoutHeaders,
+            long unverified,
             List<Replay.Problem> problems,
             List<Entry> sample,
             List<Replay.Range> rest) {}
@@ -65,6 +66,7 @@ final class ReplayViews {
         return new Step(
                 step.topics(),
                 step.withoutHeaders(),
+                step.unverified(),
                 step.problems(),
                 step.sample().stream().map(ReplayViews::letter).toList(),
                 step.rest());

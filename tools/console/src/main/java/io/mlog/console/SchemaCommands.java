@@ -1,5 +1,6 @@
 package io.mlog.console;
 
+import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
 import io.mlog.console.registry.SubjectVersion;
@@ -7,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks and registers a schema. The body is the schema's text, which only the registry parses. The
- * parameters are {@code subject}, {@code type}, and {@code references} with one reference per line.
+ * Changes the registry. For a check or a registration, the body is the schema's text, which only
+ * the registry parses. The parameters are {@code subject}, {@code type}, and {@code references}
+ * with one reference per line.
  */
 final class SchemaCommands {
     private SchemaCommands() {}
@@ -42,6 +44,31 @@ final class SchemaCommands {
         return new Registered(
                 new Registry(visit.admin().schemas())
                         .register(query.text("subject"), schema(query), false));
+    }
+
+    /** Without a {@code level}, the subject inherits it again. */
+    static Registry.Level setCompatibility(Visit visit, Query query) {
+        Registry registry = new Registry(visit.admin().schemas());
+        String subject = query.text("subject");
+        query.optional("level")
+                .ifPresentOrElse(
+                        level -> registry.setLevel(Optional.of(subject), level),
+                        () -> registry.resetLevel(Optional.of(subject)));
+        return registry.level(Optional.of(subject));
+    }
+
+    /** A soft delete, after which records with the version's schema can still be decoded. */
+    static int deleteVersion(Visit visit, Query query) {
+        return new Registry(visit.admin().schemas())
+                .delete(
+                        query.text("subject"),
+                        NumberOrLatest.of(
+                                (int)
+                                        Query.parse(
+                                                "version",
+                                                query.text("version"),
+                                                Integer.MAX_VALUE)),
+                        false);
     }
 
     private static Schema schema(Query query) {

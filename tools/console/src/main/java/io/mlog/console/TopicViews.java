@@ -16,7 +16,6 @@ import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeTopic;
-import io.mlog.protocol.Finding;
 import io.mlog.protocol.TopicHealth;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -82,7 +81,7 @@ final class TopicViews {
         }
     }
 
-    record Topic(Summary summary, boolean internal, List<Finding> findings) {}
+    record Topic(Summary summary, boolean internal, List<FindingRow> findings) {}
 
     record Extent(
             long start,
@@ -147,7 +146,7 @@ final class TopicViews {
 
     static Topic one(Visit visit, Query query) {
         String name = query.text("topic");
-        List<Finding> findings = visit.inspect().findings(name);
+        List<FindingRow> findings = FindingRow.of(visit.inspect().diagnoses(name));
         if (summary(visit.look(), name).isEmpty()) {
             visit.forget();
         }
@@ -230,7 +229,13 @@ final class TopicViews {
         TopicPartition name = new TopicPartition(topic, partition.partition());
         List<Long> readers =
                 groups.stream()
-                        .map(group -> group.lags().get(name))
+                        .map(group ->
+                                group.group().offsets().stream()
+                                                        .anyMatch(each ->
+                                                                each.partition().equals(name))
+                                                || group.share().isPresent()
+                                        ? group.lags().get(name)
+                                        : null)
                         .map(lag -> lag == null ? -1 : lag.at().offset())
                         .toList();
         return new Partition(

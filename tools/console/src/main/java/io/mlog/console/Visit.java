@@ -20,6 +20,7 @@ final class Visit {
     private final AdminClient admin;
     private final HostPort address;
     private final boolean logins;
+    private final boolean secure;
     private final boolean mayHaveSchemas;
     private final Visitor visitor;
     private final ConsoleMemory.Account memory;
@@ -39,6 +40,7 @@ final class Visit {
         this.memory = memory;
         this.address = network.self();
         this.logins = !network.clusterKeys().isEmpty();
+        this.secure = logins || network.tls().isPresent();
     }
 
     ConsoleMemory.Account memory() {
@@ -61,6 +63,11 @@ final class Visit {
     /** Whether the broker knows logins. */
     boolean logins() {
         return logins;
+    }
+
+    /** Whether a command needs more than an address to connect. */
+    boolean isSecure() {
+        return secure;
     }
 
     boolean mayHaveSchemas() {

@@ -20,7 +20,7 @@ final class WebFiles {
             Pattern.compile("/console/((?:lib/)?[a-z-]+\\.(js|css|md|svg))");
     private static final Pattern PAGE =
             Pattern.compile(
-                    "/|/(topics|groups|brokers)(/.*)?|/console/(links|runbook|schemas|transactions|security(/[a-z]+)?)/?");
+                    "/|/(topics|groups|brokers)(/.*)?|/console/(clients|links|runbook|schemas|transactions|security(/[a-z]+)?)/?");
 
     private WebFiles() {}
 

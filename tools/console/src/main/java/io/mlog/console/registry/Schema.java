@@ -2,6 +2,8 @@ package io.mlog.console.registry;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,6 +16,17 @@ import java.util.regex.Pattern;
 public record Schema(String schemaType, List<Reference> references, String schema) {
     public Schema {
         references = List.copyOf(references);
+    }
+
+    /** The type that the extension of a file name stands for. */
+    public static Optional<String> typeOfFile(String path) {
+        return switch (path.substring(Math.max(0, path.lastIndexOf('.')))
+                .toLowerCase(Locale.ROOT)) {
+            case ".avsc" -> Optional.of("AVRO");
+            case ".proto" -> Optional.of("PROTOBUF");
+            case ".json", ".jsonschema" -> Optional.of("JSON");
+            default -> Optional.empty();
+        };
     }
 
     /** The version of another subject that a schema uses under {@code name}. */

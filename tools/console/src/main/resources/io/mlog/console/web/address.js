@@ -29,6 +29,8 @@ export const subjectUrl = (subject, version) => url(SCHEMAS_PATH, { subject, ver
 export const schemaUrl = id => url(SCHEMAS_PATH, { id });
 export const TRANSACTIONS_PATH = '/console/transactions';
 export const transactionsUrl = topic => url(TRANSACTIONS_PATH, { topic });
+export const CLIENTS_PATH = '/console/clients';
+export const clientsUrl = topic => url(CLIENTS_PATH, { topic });
 export const LINKS_PATH = '/console/links';
 export const linkUrl = name => url(LINKS_PATH, { name });
 export const SECURITY_PATH = '/console/security';

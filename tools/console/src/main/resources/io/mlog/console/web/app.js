@@ -1,9 +1,10 @@
 // The frame around the pages, and which page an address means.
 import { html, render, Visitor } from './ui.js';
-import { LINKS_PATH, PREFIX, RUNBOOK_PATH, SCHEMAS_PATH, SECURITY_PATH, TRANSACTIONS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
+import { CLIENTS_PATH, LINKS_PATH, PREFIX, RUNBOOK_PATH, SCHEMAS_PATH, SECURITY_PATH, TRANSACTIONS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
 import { useAnswer } from './api.js';
+import { Clients } from './clients.js';
 import { DeletedTopics } from './deleted-topics.js';
-import { inUtc, setUtc, zone } from './format.js';
+import { inUtc, livesInUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
 import { Links } from './links.js';
@@ -12,7 +13,7 @@ import { ClusterName } from './parts.js';
 import { Runbook } from './runbook.js';
 import { Schemas } from './schemas.js';
 import { Security } from './security.js';
-import { setBroker } from './shell.js';
+import { setTarget } from './shell.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 import { Transactions } from './transactions.js';
@@ -21,6 +22,7 @@ const SECTIONS = {
   '/': 'Overview',
   '/topics': 'Topics',
   '/groups': 'Consumer groups',
+  [CLIENTS_PATH]: 'Clients',
   [TRANSACTIONS_PATH]: 'Transactions',
   [SCHEMAS_PATH]: 'Schemas',
   '/brokers': 'Brokers',
@@ -33,7 +35,7 @@ function page(section, part, tab = '') {
   switch (section) {
     case 'topics': return part ? html`<${Topic} key=${part} topic=${part} tab=${tab} />` : html`<${deleted ? DeletedTopics : Topics} />`;
     case 'groups': return name ? html`<${Group} key=${name} group=${name} />` : html`<${Groups} />`;
-    case 'console': return html`<${{ links: Links, runbook: Runbook, transactions: Transactions, security: Security }[part] ?? Schemas} tab=${tab} />`;
+    case 'console': return html`<${{ clients: Clients, links: Links, runbook: Runbook, transactions: Transactions, security: Security }[part] ?? Schemas} tab=${tab} />`;
     case 'brokers': return name ? html`<${Broker} key=${name} node=${name} />` : html`<${Brokers} />`;
     default: return html`<${Overview} />`;
   }
@@ -49,7 +51,7 @@ const Account = ({ user, mayChange, logins, session }) => html`
 function App() {
   const { data: visitor = {} } = useAnswer('visitor', {}, { once: true });
   const { data: cluster } = useAnswer('cluster', {}, { everyMs: 30_000 });
-  setBroker(visitor.broker);
+  setTarget({ broker: visitor.broker, secure: visitor.secure, clusterId: cluster?.id });
   const path = ownPath().split('/').slice(1);
   const switchZone = () => {
     setUtc(!inUtc());
@@ -68,7 +70,7 @@ function App() {
     <main id="main" tabindex="-1"><${Visitor.Provider} value=${{ ...visitor, cluster }}>${page(...path)}<//></main>
     <footer class="buttons">
       <span class="quiet">Times are in ${zone()}</span>
-      <button onClick=${switchZone}>${inUtc() ? 'Use local time' : 'Use UTC'}</button>
+      ${!livesInUtc() && html`<button onClick=${switchZone}>${inUtc() ? 'Use local time' : 'Use UTC'}</button>`}
       <a href=${url(RUNBOOK_PATH)}>Runbook</a>
       <a href=${url('/status')}>Status page</a>
     </footer>`;
@@ -77,7 +79,7 @@ function App() {
 function followLink(event) {
   const address = event.target.closest('a:not([target])')?.getAttribute('href') ?? '';
   const modified = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-  const isPage = address.startsWith(PREFIX) && /^\/($|\?|topics|groups|brokers|console\/(links|runbook|schemas|transactions|security))/.test(address.slice(PREFIX.length));
+  const isPage = address.startsWith(PREFIX) && /^\/($|\?|topics|groups|brokers|console\/(clients|links|runbook|schemas|transactions|security))/.test(address.slice(PREFIX.length));
   if (modified || !isPage) return;
   event.preventDefault();
   go(address);

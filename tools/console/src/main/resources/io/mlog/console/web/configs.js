@@ -3,7 +3,7 @@ import { html } from './ui.js';
 import { parameters } from './address.js';
 import { command, useAnswer } from './api.js';
 import { Action, useForm } from './dialog.js';
-import { inUnits } from './format.js';
+import { exact, inUnits } from './format.js';
 import { Answered, Choice, Field, NameFilter } from './parts.js';
 import { PreviewedDialog } from './preview.js';
 import { mlog } from './shell.js';
@@ -35,7 +35,8 @@ function groupOrder(configs) {
 function Value({ name, value }) {
   const readable = inUnits(name, value);
   if (readable === 'unlimited') return readable;
-  return readable ? html`<span class="whole">${readable}</span> <code class="quiet wide">${value}</code>` : html`<code>${value}</code>`;
+  if (readable?.startsWith('same as')) return html`<span class="whole">${readable}</span> <code class="quiet wide">${value}</code>`;
+  return html`<code>${exact(name, value)}</code>`;
 }
 
 function unitHint(name) {

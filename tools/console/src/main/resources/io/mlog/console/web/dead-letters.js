@@ -17,12 +17,13 @@ const shown = data => data?.text ?? html`<i class="quiet">${data ? 'binary' : 'n
 
 /** Calls `step` until the ranges are done or the dialog is closed, and adds up the results. */
 async function runSteps(ranges, signal, step, onProgress) {
-  const totals = { topics: new Map(), problems: new Map(), withoutHeaders: 0, sample: [] };
+  const totals = { topics: new Map(), problems: new Map(), withoutHeaders: 0, unverified: 0, sample: [] };
   for (let rest = ranges; rest.length && !signal.aborted;) {
     const result = await step(rest.map(({ partition, from, to }) => `${partition} ${from} ${to}`).join('\n'));
     for (const [topic, count] of Object.entries(result.topics)) totals.topics.set(topic, (totals.topics.get(topic) ?? 0) + count);
     for (const { reason, count } of result.problems) totals.problems.set(reason, (totals.problems.get(reason) ?? 0) + count);
     totals.withoutHeaders += result.withoutHeaders;
+    totals.unverified += result.unverified;
     if (!totals.sample.length) totals.sample = result.sample;
     rest = result.rest;
     onProgress?.({ ...totals, done: !rest.length });
@@ -38,6 +39,9 @@ async function preview(group, only, signal) {
     effects.push([`${letters(count)} can be sent back to ${target}.`, ...await ask('replay-effects', { group, topic: target }, { signal })].join(' '));
   }
   if (totals.withoutHeaders) effects.push(`${letters(totals.withoutHeaders)} will be sent without headers: they were not copied, and the original is deleted.`);
+  if (totals.unverified) {
+    effects.push(`Warning: ${letters(totals.unverified)} of an earlier release had no topic ID. If the topic was deleted and created again, the original that is sent may be another job.`);
+  }
   return { ...totals, topic, ranges, effects };
 }
 

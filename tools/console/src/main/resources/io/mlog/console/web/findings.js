@@ -1,9 +1,9 @@
 // Findings by cause, with their commands and with links to the runbook and to the page on which each can be fixed.
 import { html, useState } from './ui.js';
-import { SCHEMAS_PATH, brokerUrl, deletedUrl, groupUrl, linkUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
-import { commandsOf } from './finding-commands.js';
+import { SCHEMAS_PATH, brokerUrl, clientsUrl, deletedUrl, groupUrl, linkUrl, runbookUrl, topicUrl, transactionsUrl, url } from './address.js';
 import { number, plural } from './format.js';
 import { Shell } from './parts.js';
+import { mlog, remedyLine } from './shell.js';
 
 /** Further findings of the same cause are folded, so that the other causes stay in view. */
 const UNFOLDED = 10;
@@ -15,6 +15,7 @@ export const isOfLink = ({ cause }) => cause.startsWith('LINK');
 function remedy({ cause, about, name }) {
   if (OF_STORE.includes(cause)) return [url('/brokers', { name, like: 'remote-' }), 'View store settings'];
   if (isOfLink({ cause })) return [linkUrl(), 'View links'];
+  if (cause.startsWith('CLIENT_')) return [clientsUrl(), 'View clients'];
   if (cause === 'TIERING_INACTIVE') return [`${topicUrl(name)}/settings`, 'View configs'];
   if (cause === 'SCHEMAS_LOST') return [url(SCHEMAS_PATH), 'View schemas'];
   if (cause === 'SINGLE_REPLICA') return [url('/topics'), 'View topics'];
@@ -34,12 +35,19 @@ function isHere(address) {
 
 export const RunbookLink = ({ of, target }) => html`<a class="remedy" href=${runbookUrl(of.cause)} target=${target}>What to do</a>`;
 
+/** The commands that fix the finding, or else the one that explains it. */
+function commandOf({ commands = [], about, name }) {
+  if (commands.length > 0) return commands.map(remedyLine).join(' && ');
+  return ['topic', 'group'].includes(about) ? mlog(`why ${about}`, {}, name) : undefined;
+}
+
 function Finding({ of: finding }) {
+  const command = commandOf(finding);
   const [address, label] = remedy(finding);
   return html`
     <li>
       <p><span>${finding.sentence}</span>${!isHere(address) && html`<a href=${address}>${label}</a>`}</p>
-      ${commandsOf(finding).map(command => html`<${Shell} key=${command}>${command}<//>`)}
+      ${command && html`<${Shell}>${command}<//>`}
     </li>`;
 }
 

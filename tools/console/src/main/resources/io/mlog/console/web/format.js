@@ -4,13 +4,15 @@ export const number = value => value.toLocaleString('en');
 export const plural = (count, noun, nouns = `${noun}s`) => `${number(count)} ${count === 1 ? noun : nouns}`;
 
 export function bytes(count) {
-  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, count)) / 3));
+  let power = 0;
+  while (count / 1000 ** power >= 999.5 && power < 4) power++;
   const scaled = count / 1000 ** power;
-  return `${scaled.toFixed(power && scaled < 10 ? 1 : 0)} ${['B', 'KB', 'MB', 'GB', 'TB'][power]}`;
+  return `${scaled.toFixed(power && scaled < 9.95 ? 1 : 0)} ${['B', 'KB', 'MB', 'GB', 'TB'][power]}`;
 }
 
 export function duration(ms) {
   const seconds = Math.floor(ms / 1000);
+  if (ms > 0 && seconds === 0) return `${Math.ceil(ms)} ms`;
   if (seconds < 60) return `${seconds} s`;
   if (seconds < 3600) return `${Math.floor(seconds / 60)} min`;
   return seconds < 72 * 3600 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} d`;
@@ -40,9 +42,26 @@ export function inUnits(name, text) {
   return (scaled * size === value ? '' : 'about ') + plural(scaled, unit, unit.endsWith('B') ? unit : undefined);
 }
 
+const EXACT_TIMES = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 });
+const EXACT_SIZES = Object.entries({ TiB: 2 ** 40, TB: 1e12, GiB: 2 ** 30, GB: 1e9, MiB: 2 ** 20, MB: 1e6, KiB: 1024, KB: 1000 });
+
+/** The value of a config as the commands print it: in the largest exact unit, such as "7d". */
+export function exact(name, text) {
+  if (!/^[1-9]\d{0,12}$/.test(text ?? '')) return text;
+  const minutes = /[.-]minutes$/.test(name);
+  const isTime = minutes || /[.-]ms$|^isr-lag-time$/.test(name);
+  const isSize = /[.-]bytes(-per-second)?$|byte_rate$|throttled[.-]rate$/.test(name);
+  const value = Number(text) * (minutes ? 60_000 : 1);
+  const [unit, size] = (isTime ? EXACT_TIMES : isSize ? EXACT_SIZES : []).find(([, each]) => value % each === 0) ?? [];
+  return unit ? `${value / size}${unit}` : text;
+}
+
 export const inUtc = () => localStorage.getItem('utc') === 'true';
 export const setUtc = utc => localStorage.setItem('utc', utc);
 export const zone = () => (inUtc() ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone);
+
+/** Whether the browser's own zone is UTC, so that there is nothing to switch. */
+export const livesInUtc = () => /^(Etc\/)?(UTC|GMT)$/.test(new Intl.DateTimeFormat().resolvedOptions().timeZone);
 
 /** A time in the chosen zone, as a field of the type datetime-local has it; empty for what is no time. */
 export function toField(ms) {

@@ -8,7 +8,7 @@ import { Findings, RunbookLink } from './findings.js';
 import { History } from './history.js';
 import { Answered, Behind, NameFilter, Title, Track } from './parts.js';
 import { Seek } from './seek.js';
-import { Deliveries, SHARE_COLUMNS, shareVerdict } from './share-group.js';
+import { Deliveries, PENDING_COLUMN, SHARE_COLUMNS, shareVerdict } from './share-group.js';
 import { mlog } from './shell.js';
 import { PagedTable, Paging, Section } from './table.js';
 
@@ -32,14 +32,14 @@ export function groupColumns(groups, { detailed = true } = {}) {
 export const NoGroups = () => html`<p>No consumer groups yet. A group appears when a consumer joins it or commits an offset.</p>`;
 
 export function Groups() {
-  const columns = rows => [...groupColumns(rows.map(row => row.summary)), ['Cause of lag', ({ finding }) => finding && html`${finding.sentence} <${RunbookLink} of=${finding} />`, 'wide']];
+  const columns = rows => [...groupColumns(rows.map(row => row.summary)), ...(rows.some(row => row.pending) ? [PENDING_COLUMN] : []), ['Cause of lag', ({ finding }) => finding && html`${finding.sentence} <${RunbookLink} of=${finding} />`, 'wide']];
   const none = parameters().like ? html`<p>No consumer group matches this filter.</p>` : html`<${NoGroups} />`;
   return html`
     <${Title} text="Consumer groups" />
     <${NameFilter} />
     <${Answered} answer=${useAnswer('groups', parameters())}>${({ all, rows }) => html`
       <${PagedTable} label="Consumer groups" columns=${columns(rows)} id=${group => group.name} empty=${none}
-        of=${{ all, rows: rows.map(({ summary, finding }) => ({ ...summary, finding })) }} />`}
+        of=${{ all, rows: rows.map(({ summary, ...more }) => ({ ...summary, ...more })) }} />`}
     <//>`;
 }
 
@@ -61,6 +61,8 @@ const placeColumns = group => [
   ['Time lag', ({ lag, waitingMs }) => html`<${Behind} known=${!!lag} records=${lag?.records} waitingMs=${waitingMs} />`, 'number', 'waitingMs'],
   ['Last commit', place => (place.committedAtMs > 0 ? second(place.committedAtMs) : '–'), 'number wide', 'committedAtMs'],
 ];
+
+const UNCOMMITTED_COLUMNS = [['Partition', nameOf, 'name'], ['Records', ({ records }) => number(records), 'number', 'records']];
 
 const MEMBER_COLUMNS = [
   ['Client ID', member => member.client],
@@ -98,13 +100,14 @@ export function Group({ group }) {
       ${answer.data && html`<${Action} label="Reset offsets…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
       ${answer.data && html`<${Action} label="Delete group…" dialog=${DeleteGroup} summary=${answer.data.summary} />`}
     <//>
-    <${Answered} answer=${answer}>${({ summary, state, findings, places, members, events, share }) => html`
+    <${Answered} answer=${answer}>${({ summary, state, findings, places, members, events, share, pending, uncommitted }) => html`
       <p class="quiet">${share ? shareVerdict(summary) : verdict(summary)} · ${plural(summary.members, 'member')} · ${state}</p>
       <${Findings} of=${findings} />
       <${History} groups=${[group]} />
-      ${share && html`<${Deliveries} group=${group} totals=${summary.share} ...${share} />`}
+      ${share && html`<${Deliveries} group=${group} totals=${summary.share} pending=${pending} ...${share} />`}
       <${Section} label="Committed offsets" paged columns=${placeColumns(group)} rows=${places.rows} id=${nameOf} />
       ${!share && html`<${Paging} of=${places} />`}
+      <${Section} label="Partitions without a commit" columns=${UNCOMMITTED_COLUMNS} rows=${uncommitted} id=${nameOf} />
       <${Section} label="Members" columns=${MEMBER_COLUMNS} rows=${members} />
       <${Section} label="Recent events" columns=${EVENT_COLUMNS} rows=${events} />`}
     <//>`;

@@ -14,7 +14,8 @@ import { NewTopic, NoTopics, TOPIC_COLUMNS } from './topics.js';
 function verdict({ data, problem }) {
   if (problem || !data) return 'Overview';
   if (data.unexamined || data.partial) return data.findings.all ? `At least ${plural(data.findings.all, 'issue')} found` : 'Overview';
-  return data.findings.all ? `${plural(data.findings.all, 'issue')} found` : 'No issues found';
+  if (data.findings.all) return `${plural(data.findings.all, 'issue')} found`;
+  return data.notes.rows.some(({ cause }) => /^DEAD_LETTERS_|^RECORDS_DISCARDED$/.test(cause)) ? 'Some jobs have failed' : 'No issues found';
 }
 
 const Top = ({ title, of, columns, more, empty }) => html`

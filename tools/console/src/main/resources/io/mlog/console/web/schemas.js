@@ -1,10 +1,10 @@
 // The subjects of the schema registry, one subject with its versions, and one schema by its ID.
 import { html } from './ui.js';
-import { go, here, parameters, subjectUrl } from './address.js';
-import { useAnswer } from './api.js';
-import { Action } from './dialog.js';
+import { SCHEMAS_PATH, go, here, parameters, subjectUrl, url } from './address.js';
+import { command, useAnswer } from './api.js';
+import { Action, Dialog, useForm } from './dialog.js';
 import { plural } from './format.js';
-import { Answered, NameFilter, Shell, Title } from './parts.js';
+import { Answered, Choice, NameFilter, Shell, Title } from './parts.js';
 import { RegisterSchema, TYPES } from './register-schema.js';
 import { mlog } from './shell.js';
 import { PagedTable, Table } from './table.js';
@@ -85,11 +85,38 @@ function Versions({ subject, versions, version, level, schema }) {
     <${Definition} of=${schema} />`;
 }
 
+const LEVELS = ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE'];
+
+function ChangeCompatibility({ subject, level: before, onClose }) {
+  const [{ level }, field] = useForm({ level: before.own ? before.name : '' });
+  return html`
+    <${Dialog} title="Change the compatibility of ${subject}" verb="Change" onClose=${onClose}
+      run=${() => command('set-compatibility', { subject, level })} shell=${mlog('schema compatibility', { set: level.toLowerCase(), reset: !level }, subject)}>
+      <${Choice} label="Compatibility" options=${{ '': 'Inherited', ...Object.fromEntries(LEVELS.map(name => [name, name])) }} ...${field('level')} />
+      <p>The level applies to later registrations. The registered versions are not checked again.</p>
+    <//>`;
+}
+
+function DeleteVersion({ subject, version: shown, versions, onClose }) {
+  // A refresh can show a newer version behind the dialog.
+  const [{ version }] = useForm({ version: shown });
+  async function run() {
+    await command('delete-schema-version', { subject, version });
+    go(versions.length > 1 ? subjectUrl(subject) : url(SCHEMAS_PATH));
+  }
+  return html`
+    <${Dialog} title="Delete version ${version} of ${subject}" verb="Delete" danger run=${run} onClose=${onClose} shell=${mlog('schema delete', { version }, subject)}>
+      <p>This is a soft delete. The version is hidden, and records with its schema can still be decoded.</p>
+    <//>`;
+}
+
 function Subject({ subject }) {
   const answer = useAnswer('subject', { subject, version: parameters().version }, RARELY);
   return html`
     <${Title} text=${subject}>
       ${answer.data && html`<${Action} label="Register new version…" dialog=${RegisterSchema} subject=${subject} base=${answer.data.schema} />`}
+      ${answer.data && html`<${Action} label="Change compatibility…" dialog=${ChangeCompatibility} subject=${subject} level=${answer.data.level} />`}
+      ${answer.data && html`<${Action} label="Delete version…" dialog=${DeleteVersion} subject=${subject} version=${answer.data.version} versions=${answer.data.versions} />`}
     <//>
     <${Answered} answer=${answer}>${found => html`<${Versions} subject=${subject} ...${found} />`}<//>`;
 }

@@ -19,6 +19,12 @@ export const SHARE_COLUMNS = [
   ['Discarded', total('discarded'), 'number wide', 'share.discarded'],
 ];
 
+const pendingText = ({ count, accuracy }) => ({ EXACT: number(count), AT_MOST: `up to ${number(count)}` })[accuracy] ?? 'unknown';
+
+export const PENDING_COLUMN = [
+  'Pending dead letters', ({ pending }) => (pending ? html`<span class=${pending.count ? 'late' : ''}>${pendingText(pending)}</span>` : '–'), 'number', false,
+];
+
 export function shareVerdict({ known, records, waitingMs, share }) {
   if (!known) return `Share group · ${share.complete ? 'Nothing fetched yet' : 'Backlog unknown'}`;
   const age = waitingMs ? ` (${duration(waitingMs)})` : '';
@@ -69,25 +75,24 @@ function fate(state, topic) {
 }
 
 /** What happens to a failed record, and the commands that make it reach a dead-letter topic. */
-function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded } }) {
+function DeadLetters({ group, pending, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded } }) {
   const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
-  const create = mlog('topic create', { topic, config: ENABLE });
-  const wait = mlog('config', { group, set: 'errors.deadletterqueue.wait.enable=true' });
-  const remedy = {
-    NONE: `${create}\n${mlog('config', { group, set: [`errors.deadletterqueue.topic.name=${topic}`, 'errors.deadletterqueue.copy.record.enable=true', 'errors.deadletterqueue.wait.enable=true'] })}`,
-    MISSING: `${create}\n${wait}`,
-    NOT_ENABLED: `${mlog('topic alter', { topic, config: ENABLE })}\n${wait}`,
-  }[state];
+  // For a topic that cannot be used, the finding has the command.
+  const remedy = state === 'NONE' && [
+    mlog('topic create', { topic, config: [ENABLE, 'retention.ms=-1', 'retention.bytes=-1'] }),
+    mlog('config', { group, set: [`errors.deadletterqueue.topic.name=${topic}`, 'errors.deadletterqueue.copy.record.enable=true', 'errors.deadletterqueue.wait.enable=true'] }),
+  ].join('\n');
   return html`
     <h2>Dead letters</h2>
     <p>Records that are rejected or reach the delivery limit ${fate(state, name)}.</p>
+    ${pending && html`<p>Pending dead letters: ${pendingText(pending)}</p>`}
     <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
     ${name && state !== 'MISSING' && html`<div class="buttons"><${ReplayAction} group=${group} /></div>`}
-    ${remedy && html`<p>${state === 'NONE' ? 'To keep them' : 'To make the topic usable'}, run:</p><${Shell}>${remedy}<//>`}`;
+    ${remedy && html`<p>To keep them, run:</p><${Shell}>${remedy}<//>`}`;
 }
 
-export const Deliveries = ({ group, totals, partitions, unfinished }) => html`
+export const Deliveries = ({ group, totals, pending, partitions, unfinished }) => html`
   <${Section} label="Partitions" paged columns=${PARTITION_COLUMNS} rows=${partitions.rows} id=${row => nameOf(row.progress.partition)} />
   <${Paging} of=${partitions} />
   <${Section} label="Unfinished records" columns=${RECORD_COLUMNS} rows=${unfinished} />
-  <${DeadLetters} group=${group} totals=${totals} />`;
+  <${DeadLetters} group=${group} totals=${totals} pending=${pending} />`;

@@ -23,21 +23,41 @@ export function quotedJson(json) {
 /** The value is attached with "=" if it would otherwise look like a flag or an argument file. */
 const option = (flag, value) => `--${flag}${/^[-@]/.test(value) ? '=' : ' '}${quoted(value)}`;
 
-let broker;
+let target = {};
 
-/** Below a path prefix, the page's address is that of a proxy, so commands get the broker's own address. */
-export function setBroker(address) {
-  broker = address;
+/** `broker` is the broker's own address, `secure` whether it needs TLS or credentials, and `clusterId` its cluster. */
+export function setTarget(next) {
+  target = next;
+}
+
+/**
+ * The flags that select this cluster. An address would turn off the context, which has the credentials for a secure cluster.
+ * Below a path prefix, the page's address is that of a proxy.
+ */
+function clusterFlags() {
+  if (target.secure && target.clusterId) return { 'cluster-id': target.clusterId };
+  const port = location.port || (location.protocol === 'https:' ? 443 : 80);
+  return { addrs: PREFIX ? target.broker : `${location.hostname}:${port}` };
+}
+
+// A shell would cut the value at the NUL, and the command would act on a different name.
+const hasNul = values => values.some(value => String(value).includes('\0'));
+const NO_COMMAND = '# No command can pass a NUL character as an argument.';
+
+/** A command that the brokers suggest, from its arguments. */
+export function remedyLine(words) {
+  if (hasNul(words)) return NO_COMMAND;
+  const flags = Object.entries(clusterFlags()).map(([flag, value]) => option(flag, value ?? ''));
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  return ['mlog', ...words.map(quoted).toSpliced(end, 0, ...flags)].join(' ');
 }
 
 /** A command with the flags that have a value: true is a flag without an argument, and a list repeats its flag. The `operands` are quoted. */
 export function mlog(words, flags, ...operands) {
-  const port = location.port || (location.protocol === 'https:' ? 443 : 80);
-  const given = Object.entries({ addrs: PREFIX ? broker : `${location.hostname}:${port}`, ...flags })
+  const given = Object.entries({ ...clusterFlags(), ...flags })
     .flatMap(([flag, values]) => [values].flat().map(value => [flag, value]))
     .filter(([, value]) => value || value === 0);
-  // A shell would cut the value at the NUL, and the command would act on a different name.
-  if ([...given.flat(), ...operands].some(value => String(value).includes('\0'))) return '# No command can pass a NUL character as an argument.';
+  if (hasNul([...given.flat(), ...operands])) return NO_COMMAND;
   const options = given.map(([flag, value]) => (value === true ? `--${flag}` : option(flag, String(value))));
   const names = operands.map(quoted);
   const rest = operands.some(name => name.startsWith('-')) ? [...options, '--', ...names] : [...names, ...options];

@@ -4,6 +4,7 @@ import { linkUrl, parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, duration, number, plural } from './format.js';
+import { Producers } from './clients.js';
 import { TopicConfigs } from './configs.js';
 import { Findings } from './findings.js';
 import { groupColumns } from './groups.js';
@@ -16,8 +17,8 @@ import { PagedTable, Table } from './table.js';
 import { AddPartitions, DeleteRecords, DeleteTopic } from './topic-dialogs.js';
 import { WriteRecord } from './write.js';
 
-const TABS = { '': 'Records', charts: 'Charts', partitions: 'Partitions and consumers', settings: 'Configs' };
-const VIEWS = new Map([['charts', Charts], ['partitions', Partitions], ['settings', Settings], ['record', RecordPage]]);
+const TABS = { '': 'Records', charts: 'Charts', partitions: 'Partitions and consumers', producers: 'Producers', settings: 'Configs' };
+const VIEWS = new Map([['charts', Charts], ['partitions', Partitions], ['producers', Producers], ['settings', Settings], ['record', RecordPage]]);
 
 // The number of records is left to the list, because a difference of offsets also counts markers and removed records.
 const totals = summary => [

@@ -116,7 +116,7 @@ export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
     value: kept ? record.value : edited(value),
     headers: headers.map(header => ({ ...header, value: edited(header.value) })),
   });
-  const producer = mlog('producer connect', { topic, input: 'json', ...encoding });
+  const producer = mlog('produce', { input: 'json', ...encoding }, topic);
   const shell = line.length > LONGEST_COMMAND ? `${producer} < record.jsonl` : `printf '%s\\n' ${quotedJson(line)} | ${producer}`;
 
   async function run() {
