@@ -132,10 +132,24 @@ export async function barHeights(page, ...expected) {
   assert.deepEqual(heights.filter(Number), expected);
 }
 
-/** The commands that are offered for a finding, without their address. */
-export async function findingOffers(page, cause, about, name, sentence, ...expected) {
-  const commands = await page.evaluate(async finding => (await import('/console/finding-commands.js')).commandsOf(finding), { cause, about, name, sentence });
-  assert.deepEqual(commands.map(command => command.replace(/ --addrs \S+/, '')), expected);
+/** The page has exactly these findings, by cause. */
+export const findingCards = (page, ...causes) => page.waitForFunction(expected =>
+  [...document.querySelectorAll('.cause')].map(card => card.ariaLabel).join() === expected, causes.join());
+
+/** Saves the command of the finding with this cause. */
+export async function saveRemedy(page, cause, file) {
+  await writeFile(file, await page.getByRole('group', { name: cause }).locator('.shell').textContent());
+}
+
+/** Makes the browser report UTC as its own zone, until the next page is loaded. */
+export const liveInUtc = page => page.evaluate(() => {
+  Intl.DateTimeFormat.prototype.resolvedOptions = () => ({ timeZone: 'UTC' });
+  dispatchEvent(new Event('popstate'));
+});
+
+/** Calls a function of format.js with the arguments of a JSON array. */
+export async function formats(page, name, json, expected) {
+  assert.equal(await page.evaluate(async ([call, values]) => (await import('/console/format.js'))[call](...values), [name, JSON.parse(json)]), expected);
 }
 
 export async function countsOfRecords(page, expected) {

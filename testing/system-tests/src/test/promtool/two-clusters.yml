@@ -8,6 +8,8 @@ tests:
       - {series: 'mlog_findings{FAULTY,SECOND,cause="DISK_FULL",level="problem"}', values: 1+0x10}
       - {series: 'mlog_findings{HEALTHY,FIRST,cause="DISK_FULL",level="problem"}', values: 0+0x10}
       - {series: 'mlog_findings{HEALTHY,FIRST,cause="OTHER",level="note"}', values: 1+0x10}
+      - {series: 'mlog_share_pending_dead_letters{FAULTY,FIRST,group="g"}', values: 1+0x10}
+      - {series: 'mlog_share_pending_dead_letters{HEALTHY,FIRST,group="g"}', values: 0+0x10}
       - {series: 'mlog_problem{FAULTY,FIRST,kind="disk_full"}', values: 1+0x10}
       - {series: 'mlog_problem{HEALTHY,FIRST,kind="disk_full"}', values: 0+0x10}
       - {series: 'mlog_leaderless_partitions{FAULTY,FIRST}', values: 1+0x10}
@@ -62,6 +64,7 @@ tests:
         eval_time: 10m
         exp_samples:
           - {value: 1, labels: '{alertname="MlogFinding",severity="warning",FAULTY,cause="DISK_FULL"}'}
+          - {value: 1, labels: '{alertname="MlogDeadLettersPending",severity="warning",FAULTY,group="g"}'}
           - {value: 1, labels: '{alertname="MlogProblem",severity="warning",FAULTY,FIRST,kind="disk_full"}'}
           - {value: 1, labels: '{alertname="MlogLeaderlessPartitions",severity="critical",FAULTY}'}
           - {value: 1, labels: '{alertname="MlogWritesRefused",severity="critical",FAULTY}'}

@@ -48,7 +48,8 @@ for variable in container["env"]:
         value = secret(source["secretKeyRef"]["name"])[source["secretKeyRef"]["key"]].decode()
     elif "fieldRef" in source:
         label = re.fullmatch(r"metadata.labels\['(.*)'\]", source["fieldRef"]["fieldPath"])
-        value = pod["metadata"]["labels"].get(label[1], "") if label else pod["metadata"]["name"]
+        section, field = source["fieldRef"]["fieldPath"].split(".", 1)
+        value = pod["metadata"]["labels"].get(label[1], "") if label else pod[section].get(field, "")
     else:
         value = re.sub(r"\$\((\w+)\)", lambda name: environment.get(name[1], name[0]), variable["value"])
     for volume in secret_volumes + projected_volumes:

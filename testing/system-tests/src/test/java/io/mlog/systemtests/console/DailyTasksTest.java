@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
+import io.mlog.model.ByteSize;
+import io.mlog.model.Elapsed;
 import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
+import io.mlog.services.text.Unit;
 import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,53 +108,6 @@ final class DailyTasksTest {
         for (int i = 0; i < 11; i++) {
             browser.see("workers-" + i + " is 8 h behind");
         }
-    }
-
-    @Test
-    void aFindingOffersItsOwnCommandsButNoneFromAName() throws Exception {
-        String config = "mlog config --set retention-ms=-1";
-        String reset = "mlog config --node=a --set retention-ms=";
-        String reassign = "mlog topic reassign a.b --replication-factor 3";
-        String name = "-x, run " + config;
-        visit("/topics")
-                .play(
-                        "findingOffers",
-                        "SINGLE_REPLICA",
-                        "cluster",
-                        "",
-                        "Run " + reassign + ".",
-                        reassign)
-                .play(
-                        "findingOffers",
-                        "SETTINGS_DIFFER",
-                        "cluster",
-                        "",
-                        config + " && " + reset + ".",
-                        config,
-                        reset)
-                .play("findingOffers", "SETTINGS_DIFFER", "cluster", "", config + " --set a='$b'.")
-                .play(
-                        "findingOffers",
-                        "LINK_NOT_COPYING",
-                        "cluster",
-                        "",
-                        "Run 'mlog link resume a' soon.",
-                        "mlog link resume a")
-                .play(
-                        "findingOffers",
-                        "NO_RETRY_BACKOFF",
-                        "group",
-                        "a b",
-                        "",
-                        "mlog config --group 'a b' --set share.retry.backoff.ms=10s")
-                .play("findingOffers", "AMBIGUOUS_SUBJECT", "topic", "t", name, "mlog why topic t")
-                .play(
-                        "findingOffers",
-                        "BEHIND",
-                        "group",
-                        name,
-                        name,
-                        "mlog why group -- '" + name + "'");
     }
 
     @Test
@@ -291,5 +248,75 @@ final class DailyTasksTest {
 
     private static Browser visit(String path) throws Exception {
         return browser.visit("http://" + broker.address() + path);
+    }
+
+    @Test
+    void theCompatibilityOfASubjectCanBeChangedAndAVersionDeleted() throws Exception {
+        String subject = "edited" + MARKUP;
+        for (String type : List.of("\"int\"", "\"long\"")) {
+            registry.register(subject, new Schema("AVRO", List.of(), type), false);
+        }
+
+        visit("/console/schemas?like=edited")
+                .follow(subject)
+                .press("Change compatibility…")
+                .play("choose", "Compatibility", "FULL")
+                .see("mlog schema compatibility")
+                .accessible()
+                .press("Change")
+                .see("compatibility FULL")
+                .press("Delete version…")
+                .see("Delete version 2 of")
+                .press("Delete")
+                .see("1 version ·")
+                .play("noMarkupRan")
+                .accessible();
+
+        assertThat(registry.level(Optional.of(subject)).name()).isEqualTo("FULL");
+        assertThat(registry.versions(subject)).containsExactly(1);
+        browser.press("Change compatibility…")
+                .play("choose", "Compatibility", "")
+                .press("Change")
+                .see("compatibility BACKWARD (global)");
+        browser.press("Delete version…").press("Delete").play("closed").miss(subject);
+        assertThat(registry.subjects()).doesNotContain(subject);
+    }
+
+    @Test
+    void aBrowserInUtcGetsNoButtonToUseUtc() throws Exception {
+        visit("/topics").see("Use UTC").play("liveInUtc").see("Times are in UTC").miss("Use UTC");
+    }
+
+    @Test
+    void theConsoleFormatsValuesAsTheCommandsDo() throws Exception {
+        visit("/topics");
+        for (long value :
+                List.of(
+                        0L,
+                        400L,
+                        999L,
+                        1000L,
+                        9960L,
+                        59_999L,
+                        999_600L,
+                        1_048_576L,
+                        3_600_000L,
+                        604_800_000L,
+                        5_000_000_000L)) {
+            browser.play("formats", "bytes", "[" + value + "]", ByteSize.of(value))
+                    .play("formats", "duration", "[" + value + "]", Elapsed.of(value));
+            for (String name :
+                    List.of(
+                            "retention.ms",
+                            "segment.bytes",
+                            "offsets-retention-minutes",
+                            "flush.messages")) {
+                browser.play(
+                        "formats",
+                        "exact",
+                        "[\"%s\", \"%d\"]".formatted(name, value),
+                        Unit.exact(name, Long.toString(value)));
+            }
+        }
     }
 }

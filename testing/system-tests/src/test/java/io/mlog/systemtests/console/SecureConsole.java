@@ -101,6 +101,15 @@ final class SecureConsole implements AutoCloseable {
         return KafkaClients.producer(cluster.addresses(), all);
     }
 
+    /** Runs a shell script with a directory of contexts, and no other configuration. */
+    Ran runWithContexts(String script) throws Exception {
+        return Commands.run(
+                LIMIT,
+                Launch.of("sh", "-ec", "unset MLOG_CONTEXT; " + script)
+                        .env("PATH", Checkout.root().resolve("bin") + ":" + System.getenv("PATH"))
+                        .env("XDG_CONFIG_HOME", folder.resolve("contexts").toString()));
+    }
+
     /** Runs the command that the dialog or page shows, as the administrator. */
     Ran runShownCommand() throws Exception {
         Path script = folder.resolve("shown.sh");

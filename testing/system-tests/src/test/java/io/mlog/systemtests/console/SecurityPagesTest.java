@@ -10,9 +10,12 @@ import io.mlog.model.Acl;
 import io.mlog.model.Operation;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.SecureFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -42,6 +45,41 @@ final class SecurityPagesTest {
     void start(@TempDir Path folder) throws Exception {
         console = new SecureConsole(folder);
         admin = console.admin;
+    }
+
+    @Test
+    void aCopiedCommandUsesTheContextAndFailsOnAnotherCluster(@TempDir Path folder)
+            throws Exception {
+        admin.createTopic("pasted");
+        Path script = folder.resolve("command.sh");
+        console.asAdministrator("/topics/pasted")
+                .press("Produce record…")
+                .fill("Value", "from the shell")
+                .see("| mlog produce pasted --cluster-id")
+                .play("saveCommand", script.toString());
+        String command = Files.readString(script);
+        console.runWithContexts(
+                        "mlog context add secure --client-config %s; mlog context use secure"
+                                .formatted(
+                                        console.files
+                                                .client(SecureFiles.ADMIN)
+                                                .resolve("client.conf")))
+                .ok();
+
+        assertThat(
+                        console.runWithContexts(
+                                        command.replace(
+                                                admin.describeCluster().clusterId(), "another"))
+                                .err())
+                .contains("nothing was done");
+        console.runWithContexts(command).ok();
+
+        assertThat(
+                        admin.listOffset(
+                                        new TopicPartition("pasted", 0),
+                                        new ListOffsets.At.Latest())
+                                .offset())
+                .hasValue(1);
     }
 
     @AfterAll

@@ -90,7 +90,10 @@ class ShareGroupDiagnosisTest {
             awaitWhy("mailers", "the record is written to the dead-letter topic dlq.mailers");
 
             second.acknowledge(poison, AcknowledgeType.REJECT);
-            awaitWhy("mailers", "1 dead letter in dlq.mailers", "Nothing is wrong.");
+            awaitWhy(
+                    "mailers",
+                    "1 dead letter in dlq.mailers",
+                    "1 dead letter is pending in dlq.mailers");
             assertThat(mlog("group", "list").ok().out())
                     .containsPattern(
                             "mailers +share +Stable +share +0 +0 +\\d+ +dlq.mailers +1 +0");
@@ -123,7 +126,7 @@ class ShareGroupDiagnosisTest {
                         network, MemoryBudget.ofWholeHeap(), Unused.workers(), new ManualTimer());
         try (ClientPool pool = new ClientPool(context);
                 Console console = new Console(pool, context.workers())) {
-            assertThat(console.countGroupFindings().get())
+            assertThat(console.countGroupFindings().get().findings())
                     .containsEntry(new Pages.FindingKind("DEAD_LETTER_TOPIC", "warning"), 1);
         }
         admin.createTopic("dlq.late");

@@ -37,6 +37,7 @@ record InProcessCommand(List<String> words) {
                     "quota",
                     "link",
                     "dump",
+                    "clients",
                     "why");
 
     /** These words can make a command read stdin or open a broker's metadata log. */

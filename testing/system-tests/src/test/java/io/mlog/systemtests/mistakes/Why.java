@@ -2,7 +2,9 @@ package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.cli.Mlog;
 import io.mlog.client.AdminClient;
+import io.mlog.client.Examination;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.Checkout;
@@ -22,10 +24,18 @@ record Why(String address) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long POLL_MS = 250;
 
-    /** The findings at this moment, including notes. */
+    /**
+     * The findings at this moment, including notes. Throws if the command of one does not parse.
+     */
     List<Finding> findings() {
         try (AdminClient admin = AdminClient.connect(address)) {
-            List<Finding> all = new ArrayList<>(admin.inspect().survey().findings());
+            Examination examination = admin.inspect().examine(_ -> true);
+            examination.remedies().values().stream()
+                    .flatMap(List::stream)
+                    .forEach(remedy ->
+                            Mlog.commandLine(remedy.arguments())
+                                    .parseArgs(remedy.arguments().toArray(String[]::new)));
+            List<Finding> all = new ArrayList<>(examination.survey().findings());
             all.addAll(admin.inspect().clusterNotes());
             return all;
         }

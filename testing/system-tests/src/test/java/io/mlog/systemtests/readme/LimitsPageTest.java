@@ -106,6 +106,10 @@ final class LimitsPageTest {
                     "The console's idle charts are evicted. Then a new chart is not recorded, unless replacing an active one evens out the memory of topics and groups.";
             case REMOTE_INDEXES -> "Indexes and cached chunks of the remote store are evicted.";
             case APPEND_BUFFER -> "Small appends are written to their segments one by one.";
+            case CLIENTS ->
+                    "The table borrows up to "
+                            + figure("MiB", "ClientTable.MAX_BYTES")
+                            + ". Clients that have left are forgotten, and then new connections are not listed.";
             case WORK ->
                     "Decompression and JSON encoding wait, or get REQUEST_TIMED_OUT. Work that can never fit gets MESSAGE_TOO_LARGE, and compaction skips such a partition.";
             case REQUEST_BUFFERS -> "Partly received requests wait, and are read in turn.";

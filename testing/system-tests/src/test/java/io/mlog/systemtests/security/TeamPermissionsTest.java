@@ -226,7 +226,10 @@ final class TeamPermissionsTest {
                 () ->
                         admin.whyGroup("pay-workers")
                                 .toString()
-                                .contains("mlog acl remove" + denial.replace("Group:interns", "'Group:interns'")));
+                                .contains(
+                                        "mlog acl remove"
+                                                + denial.replace(
+                                                        "Group:interns", "'Group:interns'")));
         assertThat(worker.get(Web.records("pay-dead", "from=start")).values()).isEmpty();
         files.mlog(("acl remove" + denial).split(" ")).ok();
         assertThat(worker.get(Web.records("pay-dead", "from=start&wait=60s")).values())
