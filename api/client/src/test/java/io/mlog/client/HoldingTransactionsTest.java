@@ -137,8 +137,8 @@ class HoldingTransactionsTest {
         assertThat(String.join(" ", Why.group(held, List.of(holding), 31_000)))
                 .contains(
                         "'the till'",
-                        "started at offset 4 at 1970-01-01T00:00:01Z (30.0 s ago)",
-                        "times out at 1970-01-01T00:01:01Z (in 30.0 s)")
+                        "started at offset 4 at 1970-01-01T00:00:01Z (30 s ago)",
+                        "times out at 1970-01-01T00:01:01Z (in 30 s)")
                 .doesNotContain("is not polling");
     }
 

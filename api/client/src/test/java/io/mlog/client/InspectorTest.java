@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
+import io.mlog.protocol.Diagnose;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
@@ -69,6 +70,7 @@ class InspectorTest {
         answer(request ->
                 switch (request) {
                     case DescribeLoad.Request _ -> new DescribeLoad.Response(List.of());
+                    case Diagnose.Request _ -> ErrorResponse.of(ErrorCode.UNKNOWN_TYPE, "too old");
                     case ListFindings.Request _ -> new ListFindings.Response(List.of(), List.of());
                     default -> ErrorResponse.of(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "loading");
                 });

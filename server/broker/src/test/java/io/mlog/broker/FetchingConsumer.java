@@ -16,6 +16,7 @@ import io.mlog.kafka.api.ReplyPart;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.kafka.records.FetchHandler;
 import io.mlog.kafka.records.FetchSessions;
+import io.mlog.services.ClientActivity;
 import io.mlog.services.Throttle;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -108,6 +109,8 @@ final class FetchingConsumer {
                                 switch (method.getName()) {
                                     case "login" -> security;
                                     case "throttle" -> self;
+                                    case "activity" -> ClientActivity.NONE;
+                                    case "clientSoftware" -> "unknown";
                                     case "fetchBytes" -> Math.min(quotaBytes, (int) arguments[1]);
                                     case "charge" -> 0;
                                     case "hashCode" -> System.identityHashCode(self);

@@ -213,7 +213,7 @@ final class SettingValuesTest {
     void tableIsShortEnoughAndItsNamesAreUnique() {
         assertThat(Settings.all())
                 .hasSizeLessThanOrEqualTo(
-                        67
+                        68
                                 + ClusterDefaultSettings.ALL.size()
                                 + SchemaSettings.ALL.size()
                                 + ShareSettings.ALL.size()

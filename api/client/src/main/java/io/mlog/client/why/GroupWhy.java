@@ -129,9 +129,7 @@ final class GroupWhy {
                             .formatted(
                                     Plural.of(behind, "record"), Plural.of(unknown, "partition")));
         } else if (behind > 0) {
-            say(
-                    "The total lag is %s in the partitions with a committed offset."
-                            .formatted(Plural.of(behind, "record")));
+            say("The total lag is %s.".formatted(Plural.of(behind, "record")));
         }
         standstills();
         places.stream()

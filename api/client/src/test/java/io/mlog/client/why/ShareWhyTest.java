@@ -60,9 +60,9 @@ class ShareWhyTest {
         assertThat(Why.shareGroup(lag()))
                 .containsExactly(
                         "Group workers is a share group with 1 member and is Stable in epoch 3. Its coordinator is node-1.",
-                        "The backlog is 40 records, with 1 in flight and 0 awaiting redelivery. The leaders have counted 6 redeliveries and 2 dead letters.",
+                        "The backlog is 40 records, with 1 in flight and 0 awaiting redelivery. The leaders have recently counted 6 redeliveries and 2 dead letters.",
                         "Nothing is wrong.",
-                        "4.0 s ago: mailer joined");
+                        "4 s ago: mailer joined");
         assertThat(findings()).isEmpty();
     }
 
@@ -73,11 +73,11 @@ class ShareWhyTest {
 
         assertThat(Why.shareGroup(lag()))
                 .endsWith(
-                        "The record at offset 21 of jobs-0 keeps failing: delivery 4 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12.0 s.",
+                        "The record at offset 21 of jobs-0 keeps failing: delivery 4 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12 s.",
                         "To print the record at offset 21 of jobs-0, run: mlog consume jobs --partition 0 --offset 21 --max 1 --uncommitted",
                         "If delivery 5 also fails, the record is discarded, because the group has no dead-letter topic.",
-                        "To keep such records, run: mlog topic create dlq.workers --config errors.deadletterqueue.group.enable=true && mlog config --group workers --set errors.deadletterqueue.topic.name=dlq.workers --set errors.deadletterqueue.copy.record.enable=true --set errors.deadletterqueue.wait.enable=true",
-                        "The record at offset 17 of jobs-0 keeps failing: delivery 2 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12.0 s.");
+                        "To keep such records, run: mlog topic create dlq.workers --config errors.deadletterqueue.group.enable=true --config retention.ms=-1 --config retention.bytes=-1 && mlog config --group workers --set errors.deadletterqueue.topic.name=dlq.workers --set errors.deadletterqueue.copy.record.enable=true --set errors.deadletterqueue.wait.enable=true",
+                        "The record at offset 17 of jobs-0 keeps failing: delivery 2 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12 s.");
         assertThat(findings()).containsExactly("warning RECORD_FAILING");
     }
 
@@ -236,7 +236,7 @@ class ShareWhyTest {
         assertThat(why())
                 .contains(
                         "The dead-letter topic dlq.failed does not exist",
-                        "mlog topic create dlq.failed --config errors.deadletterqueue.group.enable=true && mlog config --group workers --set errors.deadletterqueue.wait.enable=true");
+                        "mlog topic create dlq.failed --config errors.deadletterqueue.group.enable=true --config retention.ms=-1 --config retention.bytes=-1 && mlog config --group workers --set errors.deadletterqueue.wait.enable=true");
         assertThat(findings()).containsExactly("warning DEAD_LETTER_TOPIC");
 
         deadLetterTopic(DeadLetters.NOT_ENABLED);
@@ -327,7 +327,7 @@ class ShareWhyTest {
         assertThat(findings()).isEmpty();
 
         full = true;
-        assertThat(why()).contains("the retry is due in 8.0 s", "lower share.retry.backoff.max.ms");
+        assertThat(why()).contains("the retry is due in 8 s", "lower share.retry.backoff.max.ms");
         assertThat(findings()).containsExactly("warning WINDOW_FULL");
     }
 

@@ -98,7 +98,7 @@ class WhyTest {
                 .anyMatch(line ->
                         line.startsWith(
                                         "n2 is holding back the high watermark: it is in the ISR, but is 5 records behind")
-                                && line.contains("4.2 s ago. The broker is failed"))
+                                && line.contains("4 s ago. The broker is failed"))
                 .noneMatch(line -> line.startsWith("n3 is holding"));
     }
 
@@ -296,7 +296,7 @@ class WhyTest {
                 .contains("The total lag is 1000 records.")
                 .anyMatch(line ->
                         line.startsWith(
-                                        "client-m1 at 127.0.0.1 (member m1) has a lag of 1000 records and has not committed for 45.0 s")
+                                        "client-m1 at 127.0.0.1 (member m1) has a lag of 1000 records and has not committed for 45 s")
                                 && line.contains("is not polling"))
                 .noneMatch(line -> line.startsWith("client-m2") && line.contains("lag"));
     }
@@ -334,7 +334,7 @@ class WhyTest {
         assertThat(Why.group(new GroupOverview(group, Map.of()), NOW_MS))
                 .contains(
                         "Group word-count uses the Kafka Streams (KIP-1071) protocol and is NotReady in epoch 4. Its coordinator is n2.",
-                        "3.0 s ago: there is no topic lines")
+                        "3 s ago: there is no topic lines")
                 .anyMatch(line -> line.startsWith("The application is missing topics"));
     }
 
@@ -353,7 +353,7 @@ class WhyTest {
                 .contains(
                         "The group has no members, so nothing is being consumed. Its committed offsets are retained.",
                         "orders-0 has a lag of 1 record and is not assigned to any member.",
-                        "3.0 s ago: m1 was removed: silent");
+                        "3 s ago: m1 was removed: silent");
     }
 
     @Test

@@ -107,10 +107,7 @@ public final class ProviderHttp {
         return new TreeMap<>(fields)
                 .entrySet().stream()
                         .map(field ->
-                                field.getKey()
-                                        + "="
-                                        + URLEncoder.encode(field.getValue(), UTF_8)
-                                                .replace("+", "%20"))
+                                field.getKey() + "=" + URLEncoder.encode(field.getValue(), UTF_8))
                         .collect(Collectors.joining("&"));
     }
 

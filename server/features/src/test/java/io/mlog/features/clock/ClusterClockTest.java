@@ -50,11 +50,11 @@ class ClusterClockTest {
         failures.remove(2);
         pass(clock, 1000);
         assertThat(deletionMs(clock)).isEqualTo(time.millis());
-        assertThat(findings(clock)).contains("CLOCK_SKEW", "node-1 is 9 days ahead of node-2.");
+        assertThat(findings(clock)).contains("CLOCK_SKEW", "node-1 is 9 d ahead of node-2.");
 
         failures.remove(3);
         pass(clock, 1000);
-        assertThat(findings(clock)).contains("node-1 is 9 days ahead of the majority");
+        assertThat(findings(clock)).contains("node-1 is 9 d ahead of the majority");
 
         errorMs = 0;
         assertThat(findings(clock)).isEmpty();
@@ -125,7 +125,7 @@ class ClusterClockTest {
         assertThat(clock.recordClock().millis()).isEqualTo(time.millis());
         assertThat(clock.laterMs()).hasValue(time.millis());
         assertThat(findings(clock))
-                .contains("CLOCK_SKEW", "node-1 has jumped back by 9 days", "another 60 min");
+                .contains("CLOCK_SKEW", "node-1 has jumped back by 9 d", "another 1 h");
     }
 
     @Test
@@ -152,7 +152,7 @@ class ClusterClockTest {
         assertThat(requests).isEqualTo(2);
         assertThat(deletionMs(clock)).isEqualTo(time.millis());
         assertThat(findings(clock))
-                .contains("node-1 has jumped ahead by 9 days", "another 60 min", "not checked");
+                .contains("node-1 has jumped ahead by 9 d", "another 1 h", "not checked");
 
         pass(clock, DAY_MS);
         assertThat(deletionMs(clock)).isEqualTo(time.millis() + errorMs);

@@ -42,7 +42,7 @@ record ClockFaults(Stage stage, Clusters clusters) {
     }
 
     void stepAhead(Step step) throws Exception {
-        String warning = "The clock of node-%d is 30 days ahead".formatted(NODE);
+        String warning = "The clock of node-%d is 30 d ahead".formatted(NODE);
         long warnings = clusters.logged(warning);
         stage.begin(step, "the clock of node-" + NODE + " is 30 days ahead");
         Path file = Files.createFile(switchFile(clusters));

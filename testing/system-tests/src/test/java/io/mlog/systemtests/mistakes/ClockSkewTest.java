@@ -61,7 +61,7 @@ final class ClockSkewTest {
                 Await.until(LIMIT, "the older segment to expire", () -> topic.start() > 0);
                 assertThat(topic.start()).isOne();
                 assertThat(new Why(cluster.addresses()).await("CLOCK_SKEW").sentence())
-                        .contains("node-" + leader + " is 8 days ahead");
+                        .contains("node-" + leader + " is 8 d ahead");
                 assertThat(timestampOfJsonProduce(cluster.node(leader), 2))
                         .as("the time of the majority")
                         .isBefore(Instant.now().minus(Duration.ofDays(7)));
@@ -90,7 +90,7 @@ final class ClockSkewTest {
 
             assertThat(timestampOfJsonProduce(broker, 1)).isAfter(dayAgo);
             assertThat(new Why(broker.address()).await("CLOCK_SKEW").sentence())
-                    .contains("has jumped back by 8 days");
+                    .contains("has jumped back by 8 d");
         }
     }
 
@@ -110,7 +110,7 @@ final class ClockSkewTest {
             Await.until(
                     LIMIT,
                     "node 1 to read the other clock",
-                    () -> why.findings().toString().contains("node-1 is 8 days behind"));
+                    () -> why.findings().toString().contains("node-1 is 8 d behind"));
             assertThat(cluster.leader(1, "orders")).isOne();
 
             assertThat(timestampOfJsonProduce(cluster.node(1), 1))

@@ -73,9 +73,9 @@ class TopicPlannerTest {
         assertThat(prune("settings: {retention-ms: 5s}\ntopics: {a: {}}").lines())
                 .containsExactly(
                         "~ settings",
-                        "    + retention-ms: 5000",
+                        "    + retention-ms: 5s",
                         "~ topic a",
-                        "    - retention.ms: 5000");
+                        "    - retention.ms: 5s");
     }
 
     @Test

@@ -38,13 +38,13 @@ final class ListedTopicTest {
                                         new ListedTopic(listed("silent"), Optional.empty()))))
                 .isEqualTo(
                         """
-                        TOPIC     PARTITIONS  REPLICATION FACTOR  LEADER OF PARTITION 0  SIZE      RETENTION        HEALTH
-                        both      3           1                   -                      1.5KiB    compact,7d,1GiB  under-replicated
-                        down      3           1                   -                      -         unlimited        offline
-                        partial   3           1                   -                      >=1.5KiB  1.5h             unknown
-                        release2  3           1                   -                      0B        -                unknown
-                        silent    3           1                   -                      -         -                unknown
-                        _schemas  3           1                   -                      1.5KiB    compact          healthy
+                        TOPIC     PARTITIONS  REPLICATION FACTOR  LEADER OF PARTITION 0  SIZE     RETENTION        HEALTH
+                        both      3           1                   -                      1.5KB    compact,7d,1GiB  under-replicated
+                        down      3           1                   -                      -        unlimited        offline
+                        partial   3           1                   -                      >=1.5KB  90m              unknown
+                        release2  3           1                   -                      0B       -                unknown
+                        silent    3           1                   -                      -        -                unknown
+                        _schemas  3           1                   -                      1.5KB    compact          healthy
                         """);
     }
 
@@ -54,7 +54,7 @@ final class ListedTopicTest {
 
         assertThat(ListedTopic.table(List.of(new ListedTopic(listed("t"), Optional.of(load)))))
                 .contains("REMOTE SIZE\n")
-                .endsWith("5TiB\n");
+                .endsWith("5.5TB\n");
     }
 
     @Test

@@ -135,7 +135,7 @@ final class TopicTextTest {
 
         assertThat(TopicText.describe(tiered, false))
                 .containsPattern(
-                        "PARTITION +LOCAL START +REMOTE END +REMOTE BYTES +WAITING BYTES +UPLOAD LAG +REMOTE STATE\n *0 +70 +90 +8192 +512 +61 s +FAILING: 403")
+                        "PARTITION +LOCAL START +REMOTE END +REMOTE BYTES +WAITING BYTES +UPLOAD LAG +REMOTE STATE\n *0 +70 +90 +8192 +512 +1 min +FAILING: 403")
                 .doesNotContain("\u001b");
         assertThat(TopicJson.of(tiered))
                 .contains(
