@@ -10,7 +10,7 @@ import io.mlog.shares.cluster.ShareContext;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,10 @@ public final class MissedRecords {
 
     private final ShareContext broker;
     private final Map<String, MissedOffsets> unstored = new ConcurrentHashMap<>();
-    private final AtomicBoolean storing = new AtomicBoolean();
+
+    /** The latest write. It completes normally even if the write fails. */
+    private final AtomicReference<CompletableFuture<?>> storing =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
 
     MissedRecords(ShareContext broker) {
         this.broker = broker;
@@ -44,15 +47,18 @@ public final class MissedRecords {
     void store() {
         MetadataImage image = broker.image();
         unstored.keySet().removeIf(image.missedOffsets()::containsKey);
+        CompletableFuture<?> last = storing.get();
+        CompletableFuture<?> write = new CompletableFuture<>();
         var next = unstored.entrySet().stream().findAny().orElse(null);
         if (next != null
                 && image.level() >= MetadataLevel.SAFEGUARDS
                 && MissedOffsets.hasRoom(image.missedOffsets())
-                && storing.compareAndSet(false, true)) {
+                && last.isDone()
+                && storing.compareAndSet(last, write)) {
             var _ =
                     broker.storeMissed()
                             .apply(next.getKey(), next.getValue())
-                            .whenComplete((_, _) -> storing.set(false))
+                            .whenComplete((_, _) -> write.complete(null))
                             .thenRun(this::store);
         }
     }
@@ -60,8 +66,9 @@ public final class MissedRecords {
     /** Forgets the group's loss, and completes with whether it had one. */
     CompletableFuture<Boolean> accept(String group) {
         boolean found = unstored.remove(group) != null;
-        return broker.currentImage()
-                .get()
+        // A write in flight would report the loss again after it was accepted.
+        return storing.get()
+                .thenCompose(_ -> broker.currentImage().get())
                 .thenCompose(image ->
                         image.missedOffsets().containsKey(group)
                                 ? broker.storeMissed().apply(group, null).thenApply(_ -> true)

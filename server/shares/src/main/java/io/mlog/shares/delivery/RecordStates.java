@@ -172,6 +172,8 @@ final class RecordStates implements StateWrites.Listener {
     void followLogStart(LogSummary log) {
         if (hasDeletedRecords(log)) {
             skipDeleted(log.logStartOffset());
+            // Otherwise the next leader would report the loss again after it was accepted.
+            storeStartOffset();
             changed.run();
         }
     }

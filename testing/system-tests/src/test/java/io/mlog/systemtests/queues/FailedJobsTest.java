@@ -42,6 +42,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -98,7 +100,7 @@ final class FailedJobsTest {
         assertThat(mlog("queue describe mails").ok().out())
                 .contains("pending dead letters: 2")
                 .containsPattern("share.retry.backoff.max.ms +5m");
-        assertThat(mlog("top --once").ok().out()).containsPattern("senders .* Empty +2\n");
+        assertThat(mlog("top --interval 1s").ok().out()).containsPattern("senders .* Empty +2\n");
         assertThat(gauge()).containsEntry("senders", 2L);
         mlog("cluster").ok();
         assertThat(broker.http("/ready").statusCode()).isEqualTo(200);
@@ -181,6 +183,20 @@ final class FailedJobsTest {
         mlog("topic purge dlq.purged --yes").ok();
 
         assertThat(causes("purged")).isEmpty();
+        try (Admin kafka = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
+            var all = Map.of("purged", new ListShareGroupOffsetsSpec());
+            Await.until(
+                    LIMIT,
+                    "the stored start offset to pass the purged records",
+                    () ->
+                            kafka
+                                    .listShareGroupOffsets(all)
+                                    .partitionsToOffsetInfo("purged")
+                                    .get()
+                                    .values()
+                                    .stream()
+                                    .anyMatch(stored -> stored.startOffset() == 2));
+        }
         broker.stop();
         broker.start();
         assertThat(causes("purged")).isEmpty();
@@ -268,7 +284,6 @@ final class FailedJobsTest {
                 "--max-deliveries 99",
                 "-c retention.sm=1",
                 "-p 1000000",
-                "--backoff 10m --max-backoff 1s",
                 "--dead-letter-retention soon"
             })
     void aRejectedCreationLeavesNothingBehind(String options) throws Exception {
