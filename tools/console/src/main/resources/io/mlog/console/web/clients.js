@@ -14,7 +14,7 @@ const id = ({ principal, host, clientId, library }) => JSON.stringify([principal
 const roles = ({ produces, consumes }) => [produces && 'produces', consumes && 'consumes'].filter(Boolean).join(', ');
 
 const topics = ({ topics: all, moreTopics }) => html`
-  ${all.slice(0, MAX_TOPICS).map(use => html`<div><a href=${topicUrl(use.topic)}>${use.topic}</a> ${quiet(roles(use))}</div>`)}
+  ${all.slice(0, MAX_TOPICS).map(use => html`<div><a class="in-text" href=${topicUrl(use.topic)}>${use.topic}</a> ${quiet(roles(use))}</div>`)}
   ${(all.length > MAX_TOPICS || moreTopics) && quiet('and more')}`;
 
 function state({ connections, throttled, lastSeenMs }, nowMs) {
