@@ -75,7 +75,8 @@ class DeadLetterTopicsTest {
                         kafkasHeader("OFFSET") + "=7",
                         kafkasHeader("GROUP") + "=g",
                         kafkasHeader("DELIVERY_COUNT") + "=3",
-                        kafkasHeader("MESSAGE") + "=rejected");
+                        kafkasHeader("MESSAGE") + "=rejected",
+                        "__dlq.errors.topic.id=" + TestBroker.idOf("jobs"));
     }
 
     @Test

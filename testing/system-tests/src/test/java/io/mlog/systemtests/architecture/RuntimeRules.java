@@ -39,10 +39,14 @@ final class RuntimeRules {
                     "io\\.netty\\..*",
                     "org\\.apache\\.kafka\\.clients\\..*(KafkaProducer|KafkaConsumer|Admin|Client)\\.(<init>|create)\\(.*");
 
-    /** The programs and libraries around the broker, and the adapters of Raft, gossip and S3. */
+    /**
+     * The programs and libraries around the broker, and the adapters of Raft, gossip, S3 and
+     * identity providers.
+     */
     private static final String[] OUTSIDE = {
         "io.mlog.client..",
         "io.mlog.cli..",
+        "io.mlog.protocol.oauth..",
         "io.mlog.embedded..",
         "io.mlog.test..",
         "io.mlog.simulation..",

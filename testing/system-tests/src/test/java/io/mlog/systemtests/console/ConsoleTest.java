@@ -320,7 +320,9 @@ class ConsoleTest {
                     "a listing during which no thread ends",
                     () -> threads.addAll(empty.threadNames()));
             assertThat(threads)
-                    .noneMatch(name -> name.matches("mlog-(console|admin|search|lookup|sums).*"));
+                    .noneMatch(name ->
+                            name.matches(
+                                    "mlog-(console|admin|search|lookup|sums|sign-in|refresh|oauth).*"));
             browser.visit("http://" + empty.address()).see("No issues found").see("No topics yet");
             browser.press("Create topic…")
                     .fill("Name", "a b")

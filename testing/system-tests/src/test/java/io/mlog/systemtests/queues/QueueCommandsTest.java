@@ -68,7 +68,7 @@ final class QueueCommandsTest {
         produce("again", NewRecord.of("next"));
 
         assertThat(mlog("queue create again --max-deliveries 3").ok().out())
-                .contains("backoff.ms=600000", "backoff.max.ms=600000", "count.limit=3");
+                .contains("backoff.ms=10m", "backoff.max.ms=10m", "count.limit=3");
 
         assertThat(reject("again", "again", 1)).containsExactly("next");
     }

@@ -55,7 +55,7 @@ final class EveryRouteTest {
     private static final String PASSWORD = "the password of alice";
     private static final String SCHEMA = "{\"schema\":\"\\\"long\\\"\"}";
     private static final String CONSOLE_QUERY =
-            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages&change=deletion&role=staff";
+            "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll&topicId=AAAAAAAAAAAAAAAAAAAAAg&as=wages&change=deletion&role=staff&version=1";
 
     /** These need no authentication. */
     private static final Set<String> PUBLIC =
