@@ -73,8 +73,9 @@ no zone. Its weight is lower because the spread constraint also counts for nodes
 {{- $brokers := dict "matchLabels" (include "mlog.selector" . | fromYaml) -}}
 {{- $node := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $brokers -}}
 {{- $zone := dict "topologyKey" "topology.kubernetes.io/zone" "labelSelector" $brokers -}}
+{{- /* The node weighs more than the zone. Otherwise a large node wins over a small, empty node in a used zone. */ -}}
 {{- $added := dict "preferredDuringSchedulingIgnoredDuringExecution"
-  (list (dict "weight" 100 "podAffinityTerm" $zone) (dict "weight" 50 "podAffinityTerm" $node)) -}}
+  (list (dict "weight" 100 "podAffinityTerm" $node) (dict "weight" 90 "podAffinityTerm" $zone)) -}}
 {{- if .Values.oneBrokerPerNode -}}
   {{- $_ := set $added "requiredDuringSchedulingIgnoredDuringExecution" (list $node) -}}
 {{- end -}}

@@ -75,8 +75,8 @@ final class ControlPlane {
      * Creates and selects a namespace with the strictest pod security standard, and its nodes with
      * three local volumes each.
      *
-     * @param nodes names, separated by spaces. A name may contain {@code large} or {@code tainted},
-     *     and may end with a dot and the node's zone.
+     * @param nodes names, separated by spaces. A name may contain {@code large}, {@code tiny} or
+     *     {@code tainted}, and may end with a dot and the node's zone.
      */
     void create(String name, String nodes) throws Exception {
         namespace = name;
@@ -85,7 +85,12 @@ final class ControlPlane {
             String[] parts = node.split("\\.", 2);
             String zone =
                     parts.length == 2 ? "topology.kubernetes.io/zone: '" + parts[1] + "'" : "";
-            String size = node.contains("large") ? "cpu: 64, memory: 256Gi" : "cpu: 2, memory: 4Gi";
+            String size =
+                    node.contains("large")
+                            ? "cpu: 64, memory: 256Gi"
+                            : node.contains("tiny")
+                                    ? "cpu: 500m, memory: 2Gi"
+                                    : "cpu: 2, memory: 4Gi";
             String taints =
                     node.contains("tainted")
                             ? "{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}"

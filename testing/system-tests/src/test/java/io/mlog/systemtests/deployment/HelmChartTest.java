@@ -81,6 +81,10 @@ final class HelmChartTest {
                     two-labels | large one.a two.a            | large one.a two.a
                     one-zone   | large.0 one.0 two.0          | large.0 one.0 two.0
                     zones      | large.a large2.a one.b two.c | one.b two.c
+                                        tiny       | large tiny tiny2             | large tiny tiny2
+                    unequal    | large one tiny               | large one tiny
+                    tiny-zone  | large tiny.a tiny2.a         | large tiny.a tiny2.a
+                    tiny-zones | large.a tiny.b tiny2.b       | large.a tiny.b tiny2.b
                     two-nodes  | large-tainted large one      | large one
                     one-node   | large                        | large
                     """)
