@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -487,7 +488,7 @@ public final class ClientSettings {
     private Optional<Login> token() {
         if (tokenEndpoint.isPresent()) {
             // The first request is made here, so that a wrong setting is reported immediately.
-            tokenEndpoint.get().get();
+            Objects.requireNonNull(tokenEndpoint.get().get());
             return tokenEndpoint.map(tokens -> Login.token(tokens, true));
         }
         return find("token")

@@ -115,7 +115,7 @@ final class SignInPages {
                     .now();
         }
         logins.sessions().removeEnded();
-        return provider.finish(attempt, code.get(), head.uri().parameter("iss"))
+        return provider.finish(attempt, code.get(), head.uri().parameter("iss"), head.peer().host())
                 .thenApply(signIn ->
                         logins.withSession(
                                 head,

@@ -235,8 +235,10 @@ public final class ConnectionLogin implements Login {
     /** Counts the memory of these groups instead of the previous ones. */
     private synchronized UserGroups hold(UserGroups user) {
         LoginMemory.Held next =
-                closed || user.groups().isEmpty() ? null : security.loginMemory().hold(user, 0);
-        if (held != null) {
+                closed || user.groups().isEmpty()
+                        ? null
+                        : security.loginMemory().hold(user, 0, held);
+        if (next == null && held != null) {
             security.loginMemory().release(held);
         }
         held = next;

@@ -6,6 +6,7 @@ import io.mlog.services.MemoryKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the groups and refresh tokens that connections and console sessions keep. Equal lists of
@@ -33,16 +34,16 @@ final class LoginMemory {
     }
 
     /**
-     * Returns the user with the shared list of groups.
+     * Returns the user with the shared list of groups, and then releases {@code replaced}.
      *
      * @throws MlogException REQUEST_TIMED_OUT if the memory is used up
      */
-    synchronized Held hold(UserGroups user, int tokenChars) {
+    synchronized Held hold(UserGroups user, int tokenChars, @Nullable Held replaced) {
         Shared shared = lists.getOrDefault(user.groups(), new Shared(user.groups(), 0));
         long ownBytes = 2L * tokenChars + (long) INDEX_BYTES * user.groups().size();
         long bytes = ownBytes + (shared.holders == 0 ? bytesOf(shared.groups) : 0);
         long limitBytes = memory.shareBytes(KIND) / 2;
-        if (usedBytes + bytes > limitBytes) {
+        if (usedBytes + bytes - (replaced == null ? 0 : replaced.ownBytes) > limitBytes) {
             throw new Exchange.Undecided(
                             "the groups and tokens of the authenticated clients use their whole memory of %d bytes: make the provider send fewer groups, or raise MLOG_HEAP"
                                     .formatted(limitBytes))
@@ -50,6 +51,9 @@ final class LoginMemory {
         }
         add(bytes);
         lists.put(shared.groups, new Shared(shared.groups, shared.holders + 1));
+        if (replaced != null) {
+            release(replaced);
+        }
         return new Held(new UserGroups(user.principal(), shared.groups), ownBytes);
     }
 

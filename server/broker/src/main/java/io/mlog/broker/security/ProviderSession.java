@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One browser's sign-in at the identity provider. Its requests renew the user's groups with the
@@ -38,13 +39,13 @@ public final class ProviderSession {
         this.memory = memory;
         this.nowMs = nowMs;
         this.refreshToken = first.refreshToken();
-        this.held = hold(first);
+        this.held = hold(first, null);
     }
 
     /** Counts the memory of a grant, and takes its lifetime. */
-    private LoginMemory.Held hold(Grant grant) {
+    private LoginMemory.Held hold(Grant grant, LoginMemory.@Nullable Held replaced) {
         LoginMemory.Held next =
-                memory.hold(grant.vouched().user(), refreshToken.orElse("").length());
+                memory.hold(grant.vouched().user(), refreshToken.orElse("").length(), replaced);
         long lifetimeMs = Math.min(grant.vouched().lifetimeMs(), Integer.MAX_VALUE);
         refreshAtMs = nowMs.getAsLong() + lifetimeMs / 2;
         expiresAtMs = nowMs.getAsLong() + lifetimeMs;
@@ -86,9 +87,7 @@ public final class ProviderSession {
         if (!ended) {
             // The provider may have invalidated the previous token.
             refreshToken = grant.refreshToken().or(() -> refreshToken);
-            LoginMemory.Held next = hold(grant);
-            memory.release(held);
-            held = next;
+            held = hold(grant, held);
         }
     }
 

@@ -76,7 +76,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
                                         tokens,
                                         new SharedNames(
                                                 tokens.sharedUsers(),
-                                                this::access,
+                                                this::hasPassword,
                                                 this::superUsers,
                                                 nowMs)));
         try {
@@ -141,6 +141,12 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
 
     Set<String> superUsers() {
         return authorization.superUsers();
+    }
+
+    /** The user of {@code bootstrap-user} stays a super user after its password is deleted. */
+    private boolean hasPassword(String user) {
+        return access().users().containsKey(user)
+                || config.firstUser().filter(first -> first.name().equals(user)).isPresent();
     }
 
     /** Sets the schema registry's topic; empty while the registry is off. */

@@ -1,7 +1,6 @@
 package io.mlog.broker.security;
 
 import io.mlog.broker.security.TokenVerifier.Rejection;
-import io.mlog.core.access.AccessImage;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Principals;
 import io.mlog.services.FindingReport;
@@ -9,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -22,7 +22,7 @@ final class SharedNames {
     private static final long REMEMBERED_MS = 3_600_000;
 
     private final Set<String> allowed;
-    private final Supplier<AccessImage> access;
+    private final Predicate<String> hasPassword;
     private final Supplier<Set<String>> superUsers;
     private final LongSupplier nowMs;
     private final Map<String, Seen> recent = new LinkedHashMap<>();
@@ -31,11 +31,11 @@ final class SharedNames {
 
     SharedNames(
             Set<String> allowed,
-            Supplier<AccessImage> access,
+            Predicate<String> hasPassword,
             Supplier<Set<String>> superUsers,
             LongSupplier nowMs) {
         this.allowed = allowed;
-        this.access = access;
+        this.hasPassword = hasPassword;
         this.superUsers = superUsers;
         this.nowMs = nowMs;
     }
@@ -47,7 +47,7 @@ final class SharedNames {
      *     from its password to a token. Only super users are protected then.
      */
     void check(String user, boolean strict) throws Rejection {
-        if (allowed.contains(user) || !hasPassword(user)) {
+        if (allowed.contains(user) || !hasPassword.test(user)) {
             return;
         }
         boolean rejected = strict || superUsers.get().contains(Principals.ofUser(user));
@@ -58,10 +58,6 @@ final class SharedNames {
                             user,
                             "the token's user name belongs to a user with a password: set oauth-user-prefix on the brokers, or add the name to oauth-shared-users if both are the same user"));
         }
-    }
-
-    private boolean hasPassword(String user) {
-        return access.get().users().containsKey(user);
     }
 
     private synchronized void remember(String user, boolean rejected) {
@@ -75,7 +71,7 @@ final class SharedNames {
     synchronized void report(FindingReport report) {
         recent.entrySet()
                 .removeIf(each ->
-                        !hasPassword(each.getKey())
+                        !hasPassword.test(each.getKey())
                                 || nowMs.getAsLong() - each.getValue().atMs() >= REMEMBERED_MS);
         if (!recent.isEmpty()) {
             report.broker(

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class SingleSignOn implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_WAITING_CODES = 50;
+    private static final int MAX_CODES_OF_HOST = 8;
     private static final int MAX_WAITING_REFRESHES = 1000;
 
     /**
@@ -56,6 +58,9 @@ public final class SingleSignOn implements AutoCloseable {
 
     /** Its own, so that strangers who send codes end no session. */
     private final ExecutorService forRefreshes;
+
+    /** The codes in exchange, by client address. Anybody can send a code. */
+    private final Map<String, Integer> codesOfHosts = new ConcurrentHashMap<>();
 
     private volatile @Nullable Outage outage;
 
@@ -129,23 +134,29 @@ public final class SingleSignOn implements AutoCloseable {
      * @param namedIssuer the parameter {@code iss} of RFC 9207
      */
     public CompletableFuture<ProviderSession> finish(
-            Attempt attempt, String code, Optional<String> namedIssuer) {
+            Attempt attempt, String code, Optional<String> namedIssuer, String host) {
         if (!namedIssuer.orElse(issuer).equals(issuer)) {
             return CompletableFuture.failedFuture(
                     rejected("the response is from another issuer than oauth-issuer"));
         }
-        return request(
-                        forCodes,
-                        Map.of(
-                                "grant_type",
-                                "authorization_code",
-                                "code",
-                                code,
-                                "redirect_uri",
-                                attempt.redirectUri,
-                                "code_verifier",
-                                attempt.verifier),
-                        Optional.of(attempt.nonce))
+        CompletableFuture<Grant> exchange =
+                codesOfHosts.merge(host, 1, Integer::sum) > MAX_CODES_OF_HOST
+                        ? CompletableFuture.failedFuture(busy())
+                        : request(
+                                forCodes,
+                                Map.of(
+                                        "grant_type",
+                                        "authorization_code",
+                                        "code",
+                                        code,
+                                        "redirect_uri",
+                                        attempt.redirectUri,
+                                        "code_verifier",
+                                        attempt.verifier),
+                                Optional.of(attempt.nonce));
+        return exchange.whenComplete((_, _) ->
+                        codesOfHosts.computeIfPresent(
+                                host, (_, count) -> count == 1 ? null : count - 1))
                 .thenApply(grant -> new ProviderSession(grant, this::refresh, memory, nowMs));
     }
 
@@ -161,10 +172,7 @@ public final class SingleSignOn implements AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(() -> verified(tokensFor(grant), nonce), threads);
         } catch (RejectedExecutionException full) {
-            return CompletableFuture.failedFuture(
-                    new MlogException(
-                            ErrorCode.REQUEST_TIMED_OUT,
-                            "too many sign-ins are waiting for the identity provider"));
+            return CompletableFuture.failedFuture(busy());
         }
     }
 
@@ -193,7 +201,8 @@ public final class SingleSignOn implements AutoCloseable {
         } catch (IOException e) {
             if (e instanceof ProviderHttp.Rejected rejection
                     && rejection.status() < 500
-                    && !rejection.error().isEmpty()) {
+                    && rejection.status() != 429
+                    && !List.of("", "temporarily_unavailable").contains(rejection.error())) {
                 throw rejected(
                         "the identity provider rejects the request (%s)".formatted(e.getMessage()));
             }
@@ -203,6 +212,11 @@ public final class SingleSignOn implements AutoCloseable {
     }
 
     private Grant verified(Tokens tokens, Optional<String> nonce) {
+        if (nonce.isEmpty() && tokens.isOpaque() && tokens.id().isEmpty()) {
+            // OpenID Connect allows this, and the session lasts until its ID token expires.
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT, "the refresh has returned no ID token");
+        }
         Exchange.Outcome outcome = issuers.verifySignIn(tokens, nonce);
         if (outcome instanceof Exchange.Undecided) {
             issuers.keysLoaded().join();
@@ -222,6 +236,12 @@ public final class SingleSignOn implements AutoCloseable {
                 .orElseThrow(() ->
                         new IOException(
                                 "its discovery document is not loaded; mlog why has the cause"));
+    }
+
+    private static MlogException busy() {
+        return new MlogException(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "too many sign-ins are waiting for the identity provider");
     }
 
     private static MlogException rejected(String why) {

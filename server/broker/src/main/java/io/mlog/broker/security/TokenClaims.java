@@ -46,13 +46,18 @@ final class TokenClaims {
                             name,
                             "the token's subject cannot authenticate as the requested user, because the name is reserved: set oauth-user-prefix"));
         }
-        return UserGroups.of(
-                Principals.ofUser(name),
-                groups(config.groupsClaim()).stream()
-                        .map(group -> issuer.groupPrefix() + group)
-                        .filter(group -> foreign.stream().noneMatch(group::startsWith))
-                        .map(Principals::ofGroup)
-                        .toList());
+        List<String> groups = new ArrayList<>();
+        for (String group : groups(config.groupsClaim())) {
+            if (foreign.stream().anyMatch(group::startsWith)) {
+                throw new Rejection(
+                        new Exchange.Failed(
+                                name,
+                                "a group of the token begins with the prefix of another issuer (%s): make the provider leave such groups out"
+                                        .formatted(String.join(", ", foreign))));
+            }
+            groups.add(Principals.ofGroup(issuer.groupPrefix() + group));
+        }
+        return UserGroups.of(Principals.ofUser(name), groups);
     }
 
     /** The user of a Kubernetes token, with the groups that Kubernetes gives it. */
@@ -80,7 +85,7 @@ final class TokenClaims {
         }
         Object audience = claims.get("aud");
         boolean forClient =
-                clientIds.stream()
+                Stream.concat(clientIds.stream(), Stream.ofNullable(claims.get("azp")))
                         .anyMatch(id ->
                                 id.equals(audience)
                                         || (audience instanceof List<?> all && all.contains(id)));

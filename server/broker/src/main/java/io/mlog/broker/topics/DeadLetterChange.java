@@ -63,11 +63,16 @@ final class DeadLetterChange {
             return CompletableFuture.completedFuture(Set.<String>of())
                     .thenApply(topics -> checked(topics, Optional.empty()));
         }
+        if (!storesGroups && !caller.groups().isEmpty()) {
+            // Without its groups, the author would later escape their denials.
+            throw new MlogException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "dead letters of a user who is in groups need metadata version %s: finish the upgrade, or ask an administrator to set the config"
+                            .formatted(MetadataLevel.GROUPS_AND_ROLES));
+        }
         var author =
                 new DeadLetterConfigs.Author(
-                        new UserGroups(
-                                caller.principal(), storesGroups ? caller.groups() : List.of()),
-                        caller.host());
+                        new UserGroups(caller.principal(), caller.groups()), caller.host());
         return topicsOfGroup
                 .apply(command.owner().name())
                 .thenApply(topics -> checked(topics, Optional.of(author)));

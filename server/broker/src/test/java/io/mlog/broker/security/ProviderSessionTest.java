@@ -1,6 +1,7 @@
 package io.mlog.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.security.SingleSignOn.Grant;
 import io.mlog.core.access.UserGroups;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The renewal of a console session, by a clock that the test sets. Tokens last 100 s. */
@@ -89,6 +91,18 @@ final class ProviderSessionTest {
         response.completeExceptionally(
                 new MlogException(ErrorCode.SASL_AUTHENTICATION_FAILED, "revoked"));
         assertEnded();
+    }
+
+    @Test
+    void unchangedGroupsAreRenewedWhileTheMemoryIsUsedUp() {
+        LoginMemory memory = new LoginMemory(budget);
+        UserGroups ann = UserGroups.of("User:ann", List.of("Group:eng"));
+        LoginMemory.Held first = memory.hold(ann, 0, null);
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 10_000_000).forEach(_ -> memory.hold(ann, 0, null)))
+                .hasMessageContaining("use their whole memory");
+
+        assertThat(memory.hold(ann, 0, first).user()).isEqualTo(ann);
     }
 
     @Test

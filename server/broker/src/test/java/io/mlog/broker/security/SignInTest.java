@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -160,6 +163,27 @@ final class SignInTest {
         assertThat(page.headers().firstValue("set-cookie")).isEmpty();
         assertThat(broker.audit.lines())
                 .noneMatch(line -> line.contains("eyJ") || line.contains("secret-code"));
+    }
+
+    @Test
+    void oneAddressCannotFillTheQueueOfSignIns() throws Exception {
+        Started started = TestIssuer.start(http, site + "/login/start");
+        String callback = site + "/login/callback?code=c&state=" + started.parameter("state");
+        CompletableFuture<Boolean> provider = new CompletableFuture<>();
+        issuer.grants =
+                _ -> Map.of("access_token", "opaque", "id_token", provider.join().toString());
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var pages = new ExecutorCompletionService<HttpResponse<String>>(threads);
+            for (int i = 0; i < 9; i++) {
+                var _ = pages.submit(() -> TestIssuer.get(http, callback, started.cookie()));
+            }
+            try {
+                assertThat(pages.take().get().body()).contains("Too many sign-ins");
+            } finally {
+                provider.complete(true);
+            }
+        }
+        issuer.signIn(http, site, issuer.token("ann"));
     }
 
     @Test

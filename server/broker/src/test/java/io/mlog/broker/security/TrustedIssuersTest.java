@@ -60,7 +60,10 @@ final class TrustedIssuersTest {
         return new TrustedIssuers(
                 config,
                 new SharedNames(
-                        config.sharedUsers(), () -> users, () -> Set.of("User:admin"), () -> 0));
+                        config.sharedUsers(),
+                        users.users()::containsKey,
+                        () -> Set.of("User:admin"),
+                        () -> 0));
     }
 
     /** The user and the groups, or why the token is rejected. */
@@ -148,6 +151,10 @@ final class TrustedIssuersTest {
         assertThat(new TokenClaims(id, "JWT").isIdToken(List.of("mlog"))).isTrue();
         assertThat(new TokenClaims(id, "at+jwt").isIdToken(List.of("mlog"))).isFalse();
         assertThat(new TokenClaims(id, "JWT").isIdToken(List.of("console"))).isFalse();
+        assertThat(
+                        new TokenClaims(Map.of("aud", "mlog", "azp", "mlog"), "JWT")
+                                .isIdToken(List.of()))
+                .isTrue();
         assertThat(withClaims("{'typ':'Bearer','nonce':'x'}"))
                 .as("older Keycloak")
                 .isEqualTo("User:ann []");
@@ -179,7 +186,7 @@ final class TrustedIssuersTest {
         assertThat(outcome(partner.token("ann", "eng"), both))
                 .isEqualTo("User:partner:ann [Group:partner:eng]");
         assertThat(outcome(issuer.token("ann", "eng", "partner:eng"), both))
-                .isEqualTo("User:ann [Group:eng]");
+                .contains("prefix of another issuer (partner:");
         assertThat(outcome(issuer.token("partner:ann"), both)).contains("the name is reserved");
         assertThat(outcome(partner.sign(Map.of("iss", issuer.url())), both))
                 .contains("not signed by a key of its issuer");

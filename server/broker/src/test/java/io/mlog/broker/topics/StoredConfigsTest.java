@@ -168,6 +168,21 @@ class StoredConfigsTest {
                 .containsExactly(new ConfigEdit.Put(COPY, "true"));
     }
 
+    @Test
+    void aUserWithGroupsSetsNoDeadLetterConfigWhileTheGroupsCannotBeStored() {
+        Caller inGroup =
+                new FakeCaller(
+                        "User:ann",
+                        (_, _, name) -> !name.equals("*"),
+                        new ArrayList<>(),
+                        List.of("Group:eng"));
+
+        assertThatThrownBy(() -> set(configs(MetadataLevel.SAFEGUARDS), inGroup, TOPIC, "dlq.a"))
+                .hasMessageContaining("metadata version 12");
+        assertThat(set(configs(MetadataLevel.GROUPS_AND_ROLES), inGroup, TOPIC, "dlq.a").toString())
+                .contains("eng");
+    }
+
     private static Caller ann(String... grants) {
         return new FakeCaller(
                 (operation, _, name) -> List.of(grants).contains(operation + " " + name));

@@ -1,5 +1,6 @@
 package io.mlog.links.sync;
 
+import io.mlog.config.TokenConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.UserGroups;
 import io.mlog.core.links.AccessCopy;
@@ -38,7 +39,8 @@ public final class AccessSync implements LinkTask {
 
     /** Sentences about the source's ACLs and quotas that would not be copied. Blocks. */
     public static List<String> notCopied(Source source, int metadataVersion) {
-        SourceAccess access = new SourceAccess(source, metadataVersion);
+        // The check of the link has its own warning about groups.
+        SourceAccess access = new SourceAccess(source, metadataVersion, true);
         access.acls();
         access.quotas();
         return access.unsupported();
@@ -59,7 +61,15 @@ public final class AccessSync implements LinkTask {
         MetadataImage before = context.log().image();
         Source source = sources.of(link);
         source.checkClusterId();
-        SourceAccess access = new SourceAccess(source, before.level());
+        SourceAccess access =
+                new SourceAccess(
+                        source,
+                        before.level(),
+                        context.config()
+                                .security()
+                                .oauth()
+                                .filter(TokenConfig::hasGroups)
+                                .isPresent());
         access.acls()
                 .ifPresent(acls -> {
                     // A cutover may have set or lifted its fence during the read.

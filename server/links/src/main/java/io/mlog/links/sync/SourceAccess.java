@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -32,11 +33,13 @@ import org.apache.kafka.common.requests.CreateAclsRequest;
 final class SourceAccess {
     private final Source source;
     private final int metadataVersion;
+    private final boolean usersHaveGroups;
     private final Set<String> unsupported = new TreeSet<>();
     private boolean omitsDenial;
 
-    SourceAccess(Source source, int metadataVersion) {
+    SourceAccess(Source source, int metadataVersion, boolean usersHaveGroups) {
         this.metadataVersion = metadataVersion;
+        this.usersHaveGroups = usersHaveGroups;
         this.source = source;
     }
 
@@ -49,6 +52,7 @@ final class SourceAccess {
                         try {
                             requireCopyable(each.entry().principal());
                             acls.add(KafkaAcls.of(CreateAclsRequest.aclCreation(each)));
+                            reportIfIneffective(each.entry());
                         } catch (MlogException e) {
                             omitsDenial |= each.entry().permissionType() == AclPermissionType.DENY;
                             unsupported.add(
@@ -64,6 +68,17 @@ final class SourceAccess {
                     }
                     return acls;
                 });
+    }
+
+    private void reportIfIneffective(AccessControlEntry entry) {
+        if (!usersHaveGroups
+                && entry.permissionType() == AclPermissionType.DENY
+                && Principals.isGroup(entry.principal())) {
+            omitsDenial = true;
+            unsupported.add(
+                    "A denial for %s has no effect, because no user has a group in this cluster: set oauth-groups-claim."
+                            .formatted(entry.principal()));
+        }
     }
 
     private void requireCopyable(String principal) {

@@ -94,6 +94,16 @@ class AclFenceTest {
             assertThat(target.mlog("link", "cutover", "old", "--yes").err())
                     .contains("grant it ALTER");
             add(source, allow("link", AclOperation.ALTER, CLUSTER));
+            add(
+                    source,
+                    new AclBinding(
+                            GUARDED,
+                            new AccessControlEntry(
+                                    "Group:interns",
+                                    "*",
+                                    AclOperation.READ,
+                                    AclPermissionType.DENY)));
+            target.awaitOutput("A denial for Group:interns has no effect", "why", "cluster");
             Set<AclBinding> before = acls(source);
 
             try (var open = openTransaction(address, app, "guarded")) {

@@ -76,6 +76,6 @@ const idOf = ({ node, denial: { principal, host, operation, resourceType, name }
 
 export const Denials = () => html`
   <${Answered} answer=${useAnswer('denials')}>${denials => (denials.length ? html`
-    <p class="quiet">The most recent denials since each broker started. Select a permission to see the ACL that would allow it.</p>
+    <p class="quiet">The most recent denials since each broker started. Select a permission to see the ACL that would allow it. Enter the user's groups there, because the list does not keep them.</p>
     <${Table} label="Denials" columns=${COLUMNS} rows=${denials} id=${idOf} />` : html`<p>No operation has been denied since the brokers started.</p>`)}
   <//>`;
