@@ -46,7 +46,15 @@ final class TopicConfigDecider {
                 !Objects.equals(
                         topic.configs().get(TopicConfigs.MIN_INSYNC_REPLICAS),
                         command.configs().get(TopicConfigs.MIN_INSYNC_REPLICAS));
-        return change(image, topic, command.configs(), setsMinIsr);
+        // An inherited policy is not listed among the topic's own configs, so tools do not send it.
+        Map<String, String> wished = new TreeMap<>(command.configs());
+        String inherited = topic.configs().get(TopicConfigs.INHERITED_POLICY);
+        if (inherited != null
+                && inherited.equals(topic.configs().get(TopicConfigs.CLEANUP_POLICY))
+                && wished.putIfAbsent(TopicConfigs.CLEANUP_POLICY, inherited) == null) {
+            wished.put(TopicConfigs.INHERITED_POLICY, inherited);
+        }
+        return change(image, topic, wished, setsMinIsr);
     }
 
     /** The configs in canonical spelling, if they fit each other and the topic. */

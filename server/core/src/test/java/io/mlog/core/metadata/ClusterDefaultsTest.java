@@ -122,6 +122,10 @@ class ClusterDefaultsTest {
                 .isFalse();
         set(cluster, "cleanup-policy", "delete");
         assertThat(cluster.topic("new").configs()).containsEntry(POLICY, "compact");
+        cluster.done(new MetadataCommand.ReplaceTopicConfigs("new", Map.of()));
+        assertThat(cluster.topic("new").configs())
+                .as("a tool does not send an inherited config")
+                .containsEntry(POLICY, "compact");
     }
 
     @Test
