@@ -80,7 +80,7 @@ record DeadLetterRecord(
         return hasContent()
                 ? Objects.equals(record.key(), candidate.key())
                         && Objects.equals(record.value(), candidate.value())
-                : topicId.isPresent() || candidate.timestampMs() <= record.timestampMs();
+                : candidate.timestampMs() <= record.timestampMs();
     }
 
     /** Negative unless the text is a number from 0 to {@code max}. */

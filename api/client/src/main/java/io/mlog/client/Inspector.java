@@ -185,6 +185,21 @@ public final class Inspector {
     }
 
     /**
+     * Like {@link #lags(Predicate)}, but empty if a broker is offline or a group could not be
+     * described.
+     */
+    public Optional<List<GroupLag>> completeLags(Predicate<ListGroups.Group> wanted) {
+        LiveNodes nodes = nodes();
+        GroupLags query = new GroupLags(caller, nodes);
+        return Optional.of(query.all(wanted))
+                .filter(lags ->
+                        query.incomplete().isEmpty()
+                                && query.denied() == 0
+                                && nodes.members().stream()
+                                        .allMatch(node -> node.state().equals("up")));
+    }
+
+    /**
      * Returns the reasons why each broker is not safe to stop now, by node ID. Brokers that do not
      * respond are omitted.
      */

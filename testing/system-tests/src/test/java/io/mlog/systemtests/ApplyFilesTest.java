@@ -129,14 +129,17 @@ final class ApplyFilesTest {
 
     @Test
     void pruningKeepsWhatIsInUseAndWhatIsExcluded() throws Exception {
-        mlog("queue create work --dead-letter-topic dlq.p.used").ok();
+        mlog("queue create work --group work-ers --dead-letter-topic dlq.p.used").ok();
         mlog("topic create dlq.p.unused p.app-counts-changelog p.app-by-key-repartition p.tmp-1 p.stale")
                 .ok();
-        Path file = file("prune.yaml", "topics: {}\nexclude: ['p.tmp-*']\nprefixes: [p., dlq.p.]");
+        Path file =
+                file(
+                        "prune.yaml",
+                        "topics: {}\ngroups: {}\nexclude: ['p.tmp-*']\nprefixes: [p., dlq.p., work-]");
 
         assertThat(mlog("apply --prune --yes -f " + file).ok().out())
                 .contains(
-                        "topic dlq.p.used is not pruned, because it is the dead-letter topic of group work");
+                        "topic dlq.p.used is not pruned, because it is the dead-letter topic of group work-ers");
 
         assertThat(topics())
                 .contains(
@@ -163,7 +166,8 @@ final class ApplyFilesTest {
         assertThat(new Registry(admin.schemas()).latest("b.s").orElseThrow().schema().schemaType())
                 .isEqualTo("AVRO");
         mlog(apply + " --check").ok();
-        Path again = file("again.yaml", "\ntopics:\n  a.two: {}");
+        mlog(apply + " --check -f " + file("same.yaml", "topics: {a.two: {}}")).ok();
+        Path again = file("again.yaml", "\ntopics:\n  a.two: {partitions: 2}");
         assertThat(mlog(apply + " -f " + again).err())
                 .contains(
                         again
@@ -199,6 +203,7 @@ final class ApplyFilesTest {
 
                 mlog(compacting, "config --set cleanup-policy=delete").ok();
                 assertThat(policy(kafka)).isEqualTo("compact DYNAMIC_DEFAULT_BROKER_CONFIG");
+
                 for (String command :
                         List.of(
                                 "export",

@@ -259,7 +259,10 @@ public final class DeadLetterTopics implements DeadLetterWriter {
     }
 
     private static Remedy enableCommand(String verb, String topic) {
-        return Remedy.of("topic " + verb).topic(topic).with("--config", ENABLE + "=true");
+        Remedy enable = Remedy.of("topic " + verb).topic(topic).with("--config", ENABLE + "=true");
+        return verb.equals("create")
+                ? enable.with("--config", "retention.ms=-1", "--config", "retention.bytes=-1")
+                : enable;
     }
 
     /** Gives the group a new dead-letter topic. */

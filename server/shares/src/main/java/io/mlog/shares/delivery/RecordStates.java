@@ -60,6 +60,9 @@ final class RecordStates implements StateWrites.Listener {
     private long bytesPerRecord;
     private long gapsBeingAcknowledged;
 
+    /** The deletion of the records before this offset has been reported. */
+    private long reportedOffset;
+
     /**
      * Continues from the stored state.
      *
@@ -157,11 +160,16 @@ final class RecordStates implements StateWrites.Listener {
 
     /** The records before that offset have been deleted. Reports those that awaited a delivery. */
     void skipDeleted(long logStartOffset) {
-        long next = OffsetGap.next(gaps(), retries.nextOffset());
+        reportDeleted(logStartOffset);
+        skipTo(logStartOffset);
+    }
+
+    private void reportDeleted(long logStartOffset) {
+        long next = OffsetGap.next(gaps(), Math.max(reportedOffset, retries.nextOffset()));
         if (next < logStartOffset) {
             context.missed().add(lead, next, logStartOffset - 1);
+            reportedOffset = logStartOffset;
         }
-        skipTo(logStartOffset);
     }
 
     boolean hasDeletedRecords(LogSummary log) {
@@ -463,6 +471,10 @@ final class RecordStates implements StateWrites.Listener {
     CompletableFuture<DeliveryStatus> status(Optional<LogSummary> log) {
         // A group without workers has no fetch that would notice the deletion.
         log.ifPresent(this::followLogStart);
+        // A purge accepts its loss right after this call, even if workers still hold records.
+        log.map(LogSummary::logStartOffset)
+                .filter(start -> start > partition.startOffset())
+                .ifPresent(this::reportDeleted);
         long highWatermark = log.map(LogSummary::highWatermark).orElse(0L);
         RecordCensus census = new RecordCensus(partition, locks.remainingMs(), context.nowMs());
 

@@ -128,17 +128,26 @@ final class FailedJobsTest {
         assertThat(mlog("queue delete right --yes").ok().out())
                 .contains("dlq.both is kept, because it is the dead-letter topic of group left");
         assertThat(pending("left").count()).isEqualTo(2);
+
+        mlog("queue create right --dead-letter-topic dlq.both").ok();
+        mlog("queue delete left --yes").ok();
+        mlog("queue delete right --yes").ok();
+        assertThat(topics()).contains("dlq.both").doesNotContain("left", "right");
     }
 
     @Test
     void aLargeCountIsAnUpperBound() throws Exception {
         mlog("queue create many").ok();
+        mlog("queue create few --dead-letter-topic dlq.many").ok();
         fail(
                 "many",
                 "many",
                 IntStream.range(0, 1200).mapToObj(Integer::toString).toArray(String[]::new));
 
         assertThat(pending("many").text()).isEqualTo("<=1200");
+        assertThat(pending("few").text()).isEqualTo("<=200");
+        mlog("queue replay few").ok();
+        assertThat(pending("few").text()).isEqualTo("0");
     }
 
     @Test
@@ -166,6 +175,8 @@ final class FailedJobsTest {
                         each.cause().equals("DEAD_LETTERS_DELETED")
                                 && each.sentence()
                                         .contains("lossy: up to 2 dead letters were deleted"));
+        assertThat(mlog("queue replay lossy --dry-run").ok().out())
+                .contains("Warning: up to 2 dead letters were deleted");
         mlog("topic purge dlq.lossy --yes").ok();
         assertThat(pending("lossy").deleted()).as("a purge hides no earlier loss").isEqualTo(3);
 
@@ -202,6 +213,28 @@ final class FailedJobsTest {
         assertThat(causes("purged")).isEmpty();
         mlog("queue create later --dead-letter-topic dlq.purged").ok();
         assertThat(causes("later")).isEmpty();
+    }
+
+    @Test
+    void aPurgeIsNoLossWhileAWorkerHoldsAJob() throws Exception {
+        mlog("queue create busy").ok();
+        TopicPartition jobs = new TopicPartition("busy", 0);
+        admin.produce(jobs, NewRecord.of("held"));
+        var connection = ConnectionConfig.builder().addresses(broker.address()).build();
+        try (ShareConsumer worker = ShareConsumer.connect(connection, "busy", "busy")) {
+            List<SharedRecord> held = new ArrayList<>();
+            Await.until(
+                    LIMIT, "the job", () -> held.addAll(worker.poll(Duration.ofMillis(200), 1)));
+            admin.produce(jobs, NewRecord.of("purged"));
+
+            mlog("topic purge busy --yes").ok();
+
+            admin.produce(jobs, NewRecord.of("next"));
+            worker.acknowledge(held, ShareAcknowledge.Action.ACCEPT);
+            Await.until(
+                    LIMIT, "the next job", () -> !worker.poll(Duration.ofMillis(200), 1).isEmpty());
+            assertThat(causes("busy")).doesNotContain("DELETED_BEFORE_DELIVERY");
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.mlog.model.Acl;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.ResourceType;
 import io.mlog.model.RoleMember;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,6 +60,13 @@ record Manifest(
             OptionalInt replicationFactor,
             int maxReplicas,
             Map<String, Value> configs) {
+        /** What the declaration says, without its lines. */
+        List<Object> content() {
+            Map<String, String> texts = new HashMap<>();
+            configs.forEach((name, value) -> texts.put(name, value.text()));
+            return List.of(partitions, replicationFactor, texts);
+        }
+
         /** The replication factor of a new topic. */
         OptionalInt cappedReplicas() {
             return replicationFactor.stream()

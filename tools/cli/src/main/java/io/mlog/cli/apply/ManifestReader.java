@@ -177,17 +177,21 @@ final class ManifestReader {
 
     private void topic(Yaml topic) {
         TopicName.check(topic.key());
-        declare("topic", topic);
         topic.allowOnly("partitions", "replication-factor", "configs");
         Map<String, Manifest.Value> configs = configsOf(topic, ConfigValues::ofTopic);
-        topics.put(
-                topic.key(),
+        var read =
                 new Manifest.Topic(
                         topic.line(),
                         number(topic, "partitions"),
                         number(topic, "replication-factor"),
                         maxReplicas,
-                        configs));
+                        configs);
+        // The exports of two prefixes both contain a dead-letter topic that their queues share.
+        Manifest.Topic earlier = topics.get(topic.key());
+        if (earlier == null || !earlier.content().equals(read.content())) {
+            declare("topic", topic);
+            topics.put(topic.key(), read);
+        }
     }
 
     private void group(Yaml group) {

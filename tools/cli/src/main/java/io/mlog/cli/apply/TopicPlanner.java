@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -221,20 +222,19 @@ final class TopicPlanner {
                     "it may be the dead-letter topic of a group that ACLs hide from you");
         }
         return Stream.concat(file.groups().keySet().stream(), groups.byName().keySet().stream())
-                .filter(group -> topic.name().equals(deadLetterTopicAfterChanges(group)))
+                .filter(group -> deadLetterTopics(group).anyMatch(topic.name()::equals))
                 .findFirst()
                 .map("it is the dead-letter topic of group "::concat);
     }
 
-    private String deadLetterTopicAfterChanges(String group) {
-        return Optional.ofNullable(file.groups().get(group))
-                .map(declared -> declared.configs().get(DeadLetterConfigs.TOPIC))
-                .map(value -> value.text().strip())
-                .orElseGet(() ->
-                        file.prefixes(Manifest.GROUPS).cover(group)
-                                ? ""
-                                : new DeadLetterConfigs(groups.configsOf(group))
-                                        .value(DeadLetterConfigs.TOPIC));
+    /** The declared one and the present one, which may have pending dead letters. */
+    private Stream<String> deadLetterTopics(String group) {
+        return Stream.concat(
+                Stream.ofNullable(file.groups().get(group))
+                        .map(declared -> declared.configs().get(DeadLetterConfigs.TOPIC))
+                        .filter(Objects::nonNull)
+                        .map(value -> value.text().strip()),
+                new DeadLetterConfigs(groups.configsOf(group)).topic().stream());
     }
 
     private void undeclared(Resource topic) {

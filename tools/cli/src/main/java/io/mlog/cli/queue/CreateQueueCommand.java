@@ -176,6 +176,8 @@ final class CreateQueueCommand implements Callable<Integer> {
             if (!existing.contains(letters)) {
                 changes.add(creation(letters, Optional.of(1), deadLetterConfigs()));
                 changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
+            } else if (!deadLetterEdits(admin, letters).isEmpty()) {
+                changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
             }
             if (!existing.contains(topic)) {
                 changes.add(creation(topic, partitions, plainConfigs));
@@ -385,29 +387,33 @@ final class CreateQueueCommand implements Callable<Integer> {
                         Long.parseLong(checkedConfigs(admin, topic).getOrDefault(MAX_BYTES, "0"))
                                 + HEADER_BYTES);
         Map<String, String> present = checkedConfigs(admin, letters);
-        Map<String, Optional<String>> changes = new HashMap<>();
+        Map<String, Optional<String>> changes = deadLetterEdits(admin, letters);
         if (present.containsKey(MAX_BYTES)
                 && Long.parseLong(present.get(MAX_BYTES)) < neededBytes) {
             changes.put(MAX_BYTES, Optional.of(Long.toString(neededBytes)));
         }
+        if (!changes.isEmpty()) {
+            admin.alterTopic(letters, changes);
+        }
+    }
+
+    /** What an existing topic lacks to accept and keep dead letters. */
+    private Map<String, Optional<String>> deadLetterEdits(AdminClient admin, String letters) {
+        Map<String, Optional<String>> changes = new HashMap<>();
         // A limit of the topic's own is somebody's choice, but an inherited one is not.
         for (DescribeTopic.Config config : admin.describeTopic(letters).configs()) {
             String wanted = deadLetterConfigs().get(config.name());
-            boolean chosen =
-                    deadLetterRetention.isPresent()
-                            && config.name().equals(TopicConfigs.RETENTION_MS);
+            boolean required =
+                    config.name().equals(ENABLE)
+                            || (deadLetterRetention.isPresent()
+                                    && config.name().equals(TopicConfigs.RETENTION_MS));
             if (wanted != null
-                    && (chosen || !config.source().equals("topic"))
+                    && (required || !config.source().equals("topic"))
                     && !config.value().orElse("").equals(wanted)) {
                 changes.put(config.name(), Optional.of(wanted));
             }
         }
-        if (!Boolean.parseBoolean(present.get(ENABLE))) {
-            changes.put(ENABLE, Optional.of("true"));
-        }
-        if (!changes.isEmpty()) {
-            admin.alterTopic(letters, changes);
-        }
+        return changes;
     }
 
     /** Returns a topic's configs, and warns if the topic is compacted. */

@@ -56,7 +56,11 @@ final class DeleteQueueCommand implements Callable<Integer> {
     private boolean dryRun;
 
     /** {@code kept} has the reason for each topic that stays. */
-    private record Plan(List<String> topics, Map<String, String> kept, List<String> groups) {}
+    private record Plan(
+            List<String> topics,
+            Map<String, String> kept,
+            List<String> groups,
+            boolean hasPending) {}
 
     @Override
     public Integer call() {
@@ -79,6 +83,11 @@ final class DeleteQueueCommand implements Callable<Integer> {
             plan.topics.forEach(topic -> say("This deletes the topic %s.".formatted(topic)));
             plan.kept.forEach(
                     (topic, why) -> say("The topic %s is kept, because %s.".formatted(topic, why)));
+            if (plan.hasPending) {
+                say(
+                        "The config %s is kept, because it protects the pending dead letters."
+                                .formatted(DeadLetterConfigs.TOPIC));
+            }
             if (!plan.topics.isEmpty()) {
                 confirmation.warn(new LossCheck(admin).ofDeletion(plan.topics, false));
             }
@@ -136,9 +145,9 @@ final class DeleteQueueCommand implements Callable<Integer> {
                                 each.count() > 0
                                         || each.accuracy() == PendingDeadLetters.Accuracy.UNKNOWN)
                         .isPresent();
-        List<GroupLag> others =
+        Optional<List<GroupLag>> others =
                 admin.inspect()
-                        .lags(each ->
+                        .completeLags(each ->
                                 !each.group().equals(group)
                                         && !each.group().equals(ReplayGroups.of(group)));
 
@@ -174,13 +183,17 @@ final class DeleteQueueCommand implements Callable<Integer> {
         return new Plan(
                 topics,
                 kept,
-                dropsReplays ? List.of(group, ReplayGroups.of(group)) : List.of(group));
+                dropsReplays ? List.of(group, ReplayGroups.of(group)) : List.of(group),
+                hasPending);
     }
 
     private static Optional<String> otherUse(
-            String topic, String group, List<GroupLag> others, Resources groups) {
+            String topic, String group, Optional<List<GroupLag>> others, Resources groups) {
         if (groups.restricted()) {
             return Optional.of("ACLs may hide other groups that use it");
+        }
+        if (others.isEmpty()) {
+            return Optional.of("the groups that use it cannot all be listed now");
         }
         return groups.byName().keySet().stream()
                 .filter(other ->
@@ -191,7 +204,7 @@ final class DeleteQueueCommand implements Callable<Integer> {
                 .findFirst()
                 .map("it is the dead-letter topic of group "::concat)
                 .or(() ->
-                        others.stream()
+                        others.get().stream()
                                 .filter(other -> reads(other, topic))
                                 .map(other -> other.group().group())
                                 .sorted()
@@ -217,6 +230,11 @@ final class DeleteQueueCommand implements Callable<Integer> {
         admin.describeGroupConfigs(group).configs().stream()
                 .filter(config -> config.source().equals("group"))
                 .forEach(config -> resets.put(config.name(), Optional.empty()));
+        if (plan.hasPending) {
+            // The config protects the dead letters from pruning and from the deletion of another
+            // queue.
+            resets.remove(DeadLetterConfigs.TOPIC);
+        }
         List<Change> changes = new ArrayList<>(deletions);
         if (!resets.isEmpty()) {
             changes.add(Change.of(Action.ALTER_CONFIGS, group, resets));

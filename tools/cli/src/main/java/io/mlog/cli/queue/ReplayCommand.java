@@ -7,6 +7,7 @@ import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
+import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.Replay;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -124,6 +125,15 @@ final class ReplayCommand implements Callable<Integer> {
             List<Replay.Range> ranges = ranges(replay);
             ReplayTotals totals = run(replay, Replay.Action.PREVIEW, ranges);
             printPlan(replay, totals);
+            Optional<PendingDeadLetters> pending = pending(admin, name);
+            long deleted = pending.map(PendingDeadLetters::deleted).orElse(0L);
+            if (deleted > 0) {
+                say(
+                        "Warning: up to %s deleted before a replay."
+                                .formatted(
+                                        Plural.of(
+                                                deleted, "dead letter was", "dead letters were")));
+            }
             String outcome =
                     dryRun ? "nothing was changed: this was a dry run" : "nothing was changed";
             boolean changes = !dryRun && totals.count() + (skip ? totals.failed : 0) > 0;
@@ -142,6 +152,17 @@ final class ReplayCommand implements Callable<Integer> {
                                 + (totals.failed > 0
                                         ? "; " + totals.failed + " could not be replayed"
                                         : "");
+            } else if (!dryRun
+                    && totals.failed == 0
+                    && deleted == 0
+                    && pending.filter(each ->
+                                    each.count() > 0
+                                            && each.accuracy()
+                                                    == PendingDeadLetters.Accuracy.AT_MOST)
+                            .isPresent()) {
+                // This records the progress past other groups' dead letters, which the count
+                // includes.
+                totals = run(replay, skip ? Replay.Action.SKIP : Replay.Action.SEND, ranges);
             }
             output.tell(
                     outcome,
@@ -157,11 +178,23 @@ final class ReplayCommand implements Callable<Integer> {
                     totals.withoutHeaders,
                     "unverified",
                     totals.unverified,
+                    "deleted",
+                    deleted,
                     "failed",
                     totals.failed,
                     "problems",
                     List.copyOf(totals.problems.values()));
             return totals.failed > 0 && !skip ? 1 : 0;
+        }
+    }
+
+    /** Empty if the group cannot be described, for example because only its configs exist. */
+    private static Optional<PendingDeadLetters> pending(AdminClient admin, String group) {
+        try {
+            return Optional.ofNullable(
+                    admin.inspect().deadLetters(List.of(admin.inspect().lag(group))).get(group));
+        } catch (MlogException unknown) {
+            return Optional.empty();
         }
     }
 
