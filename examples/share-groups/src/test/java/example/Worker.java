@@ -48,7 +48,7 @@ public final class Worker implements AutoCloseable {
             try {
                 handler.accept(job.value());
             } catch (RuntimeException failure) {
-                System.err.println("job " + job.offset() + " failed: " + failure);
+                System.out.println("job " + job.offset() + " failed: " + failure);
                 outcome = AcknowledgeType.RELEASE;
             }
             consumer.acknowledge(job, outcome);

@@ -92,8 +92,8 @@ class ApplyTest {
                     .contains(
                             "\"no\":",
                             "\"1.10\":",
-                            "retention.ms: 604800000",
-                            "producer_byte_rate: 10485760",
+                            "retention.ms: 7d",
+                            "producer_byte_rate: 10MiB",
                             "shop.workers",
                             "allow: [READ, WRITE]",
                             "unchecked: true",
@@ -260,7 +260,7 @@ class ApplyTest {
                         """
                         ~ topic diff.a
                             ~ partitions: 1 -> 2
-                            ~ retention.ms: 604800000 -> 1000
+                            ~ retention.ms: 7d -> 1s
                         ~ configs of group diff.g
                             ~ share.delivery.count.limit: 3 -> 2
                         warning: topic diff.a: retention.ms falls from 604800000 to 1000 (7 days to 1 second), which deletes older records: no records at present. This can be undone for 24 hours, unless a disk fills up: see 'mlog topic deleted'.
@@ -275,7 +275,7 @@ class ApplyTest {
                         Launch.bin("mlog", "apply", "-f", "-", "--yes", "-b", broker.address())
                                 .from(Path.of(file(shorter))))
                 .ok();
-        assertThat(export("diff.")).contains("partitions: 2", "retention.ms: 1000", "limit: 2");
+        assertThat(export("diff.")).contains("partitions: 2", "retention.ms: 1s", "limit: 2");
     }
 
     @Test
@@ -436,7 +436,7 @@ class ApplyTest {
         assertThat(
                         inFewRequests(() -> export("many."))
                                 .lines()
-                                .filter(line -> line.endsWith("retention.ms: 172800000")))
+                                .filter(line -> line.endsWith("retention.ms: 2d")))
                 .hasSize(1000);
         assertThat(
                         inFewRequests(() ->

@@ -157,6 +157,7 @@ class SettingsTest {
         given.put("bootstrap", "true");
         given.put("bootstrap-expect", "1");
         given.put("rack", "eu-1/a");
+        given.put("machine", "host-7");
         given.put("cluster-name", "staging");
         given.put("sealing", "optional");
         given.put("cluster-key", "a-key-of-22-characters-or-more");

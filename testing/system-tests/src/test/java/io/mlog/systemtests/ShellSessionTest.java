@@ -46,9 +46,10 @@ class ShellSessionTest {
         assertThat(mlog("topic alter units -c retention.ms=7d -o json").ok().out())
                 .contains("\"retention.ms\":\"604800000\"", "\"segment.bytes\":\"1073741824\"");
         assertThat(mlog("topic alter units -c retention.ms=1M").err()).contains("months");
-        assertThat(mlog("config --set retention-bytes=1TB").ok().out()).contains("=1000000000000");
-        assertThat(mlog("config --group g --set consumer.session.timeout.ms=1m").ok().out())
-                .contains("=60000");
+        assertThat(mlog("config --set retention-bytes=1TB -o json").ok().out())
+                .contains("\"1000000000000\"");
+        assertThat(mlog("config --group g --set consumer.session.timeout.ms=1m -o json").ok().out())
+                .contains("\"60000\"");
         mlog("quota set --user shop --producer-byte-rate 1.5MiB/s").ok();
         assertThat(mlog("quota list -o json").ok().out()).contains("1572864");
     }

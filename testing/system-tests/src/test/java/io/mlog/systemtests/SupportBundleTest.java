@@ -81,7 +81,7 @@ class SupportBundleTest {
             assertThat(files).allSatisfy((_, text) -> assertThat(text).doesNotContain("PLANTED"));
             assertThat(files.get("summary.txt")).contains("Nothing is missing");
             assertThat(files.get("brokers/one/log.txt"))
-                    .contains("failed schema validation", "alice");
+                    .contains("orders-0: INVALID_RECORD: (redacted)", "alice");
             assertThat(files.get("brokers/one/threads.txt")).contains("\"main\"", "Mlog.main");
             assertThat(files.get("brokers/one/metrics.txt")).contains("mlog_metadata_term");
             assertThat(files.get("brokers/one/settings.txt"))

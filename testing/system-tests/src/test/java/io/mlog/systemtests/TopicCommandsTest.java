@@ -63,7 +63,7 @@ class TopicCommandsTest {
         assertThat(described.out()).startsWith("topic two ").contains("\n\ntopic three ");
         assertThat(run("topic create never -c retention.ms=1 segment.ms=1").exit()).isEqualTo(1);
         assertThat(run("topic list").ok().out())
-                .containsPattern("two +1 +1 +node-1 +2KiB +1h +healthy")
+                .containsPattern("two +1 +1 +node-1 +2\\.\\dKB +1h +healthy")
                 .doesNotContain("never");
     }
 

@@ -367,8 +367,8 @@ final class TopicPagesTest {
                                 "Changed for this topic",
                                 "retention.ms",
                                 "segment.bytes");
-        browser.see("7 days")
-                .see("1.5 MiB")
+        browser.see("7d")
+                .see("1536KiB")
                 .see("unlimited")
                 .see("Retention and compaction")
                 .accessible();
@@ -377,7 +377,7 @@ final class TopicPagesTest {
                 .see("1.5 hours")
                 .press("Change")
                 .play("closed")
-                .see("5400000");
+                .see("90m");
         browser.press("Change retention.ms")
                 .see("m (minutes)")
                 .fill("Value (leave empty for the default)", "<b>1</b>M")
@@ -387,7 +387,7 @@ final class TopicPagesTest {
                 .fill("Value (leave empty for the default)", "2d")
                 .press("Change")
                 .play("closed")
-                .see("172800000");
+                .play("seeRow", "^retention.ms 2d ");
 
         console.asReader("/topics/news/settings").see("not authorized to view the configs");
     }

@@ -116,9 +116,9 @@ final class ComposeTest {
         assertThat(client.shell("kcat -C -e -b kafka:9092 -t prices")).isEqualTo("v\n");
         assertThat(mlog(broker, "topic describe prices --all").ok().out())
                 .containsPattern("cleanup.policy\\W+compact")
-                .containsPattern("retention.ms\\W+3600000")
+                .containsPattern("retention.ms\\W+1h")
                 .containsPattern("min.insync.replicas\\W+2")
-                .containsPattern("max.message.bytes\\W+104857600");
+                .containsPattern("max.message.bytes\\W+100MiB");
     }
 
     // The first run builds the earlier release.

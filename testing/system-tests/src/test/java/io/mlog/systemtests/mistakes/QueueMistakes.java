@@ -101,9 +101,11 @@ abstract class QueueMistakes {
         admin.produce(JOBS, NewRecord.of("poison"));
         acknowledge("reject", receive());
 
-        why.run(why.await("DEAD_LETTERS_BLOCKED"), "mlog topic create").ok();
+        why.run(why.await("DEAD_LETTER_TOPIC"), "mlog topic create").ok();
 
+        why.awaitNo("DEAD_LETTER_TOPIC");
         why.awaitNo("DEAD_LETTERS_BLOCKED");
+        Await.eventually(() -> admin.inspect().lag("workers").records() == 0);
         assertThat(broker.http("/v1/topics/dlq.jbos/records").body()).contains("poison");
     }
 

@@ -51,8 +51,9 @@ class RestoreTest {
                 assertThat(unconfirmed.exit()).isEqualTo(1);
                 assertThat(unconfirmed.err()).contains("nothing was changed: add --yes");
                 assertThat(unconfirmed.out())
-                        .containsPattern("backup \\d+ of cluster " + source + ", written .* s ago")
-                        .containsPattern("orders +2 .* s ago")
+                        .containsPattern(
+                                "backup \\d+ of cluster " + source + ", written .* m?s ago")
+                        .containsPattern("orders +2 .* m?s ago")
                         .containsPattern("scratch +1 +- +not tiered: comes back empty");
                 assertThat(shop.kafka.listTopics().names().get()).isEmpty();
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -215,7 +216,10 @@ final class TopicSteps implements AutoCloseable {
                     words.add("partition=" + record.partition());
                     words.add("key=" + text(record.key()));
                     words.add("value=" + text(record.value()));
-                    record.headers()
+                    // Only mlog adds the topic's ID to dead letters. DeadLetterTopicsTest checks
+                    // it.
+                    Stream.of(record.headers().toArray())
+                            .filter(header -> !header.key().equals("__dlq.errors.topic.id"))
                             .forEach(
                                     header -> words.add(header.key() + "=" + text(header.value())));
                     lines.add(String.join(" ", words));
