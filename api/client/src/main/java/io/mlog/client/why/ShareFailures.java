@@ -79,7 +79,11 @@ final class ShareFailures {
                                 share.deadLetterTopic().orElse(""),
                                 fault,
                                 waits() ? "wait, and will stop their partitions" : "are discarded"),
-                List.of(purpose + ", run: " + Remedy.line(steps)),
+                // The leader's report has no finding of its own, and can name another obstacle.
+                Stream.concat(
+                                Stream.of(purpose + ", run: " + Remedy.line(steps)),
+                                leaderReports().limit(1).map(Phrases::sentence))
+                        .toList(),
                 // The operator has to choose the other topic's name.
                 share.deadLetters() == ShareProgress.DeadLetters.WRONG_PREFIX ? List.of() : steps);
     }
@@ -89,17 +93,18 @@ final class ShareFailures {
                 share.configs().getOrDefault("errors.deadletterqueue.wait.enable", "").strip());
     }
 
+    private Stream<String> leaderReports() {
+        return share.partitions().stream()
+                .flatMap(each ->
+                        each.deliveries().flatMap(Deliveries::problem).stream()
+                                .map(problem ->
+                                        "the leader of %s reports: %s"
+                                                .formatted(each.partition(), problem)));
+    }
+
     private void problems() {
         List<TopicPartition> affected = share.where(each -> each.problem().isPresent());
-        List<String> reports =
-                share.partitions().stream()
-                        .flatMap(each ->
-                                each.deliveries().flatMap(Deliveries::problem).stream()
-                                        .map(problem ->
-                                                "the leader of %s reports: %s"
-                                                        .formatted(each.partition(), problem)))
-                        .limit(MAX_PROBLEMS)
-                        .toList();
+        List<String> reports = leaderReports().limit(MAX_PROBLEMS).toList();
         if (!reports.isEmpty()) {
             add(
                     Finding.WARNING,
