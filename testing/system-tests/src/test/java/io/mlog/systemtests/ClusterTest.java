@@ -116,6 +116,7 @@ class ClusterTest {
     @Test
     @Order(2)
     void everyFigureThatTheFilesForWatchingNameIsOnAMetricsPage() throws Exception {
+        run(Launch.bin("mlog", "queue", "create", "chores", "--addrs", cluster.addresses()));
         createTopic();
         produce(100);
         run(
@@ -137,6 +138,8 @@ class ClusterTest {
                 "mlog_group_lag_records{group=\"readers\",partition=\"0\",topic=\"%s\"} 0"
                         .formatted(topic);
         Await.until(LIMIT, noLag, () -> metrics().contains(noLag));
+        String pending = "mlog_share_pending_dead_letters{group=\"chores\"} 0";
+        Await.until(LIMIT.plusMinutes(1), pending, () -> metrics().contains(pending));
         String page = metrics();
         List<String> needTlsOrAnError =
                 List.of("mlog_tls_expiry_timestamp_seconds", "mlog_replica_fetch_errors_total");

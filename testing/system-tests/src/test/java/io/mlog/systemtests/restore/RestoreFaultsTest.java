@@ -222,7 +222,7 @@ class RestoreFaultsTest {
 
             // The registry's topic does not count while it has no records.
             shop.mlog.deleteTopic("mine");
-            shop.mlog.createTopic("_schemas");
+            shop.mlog.createTopic("_schemas", 1, 1, Map.of("cleanup.policy", "compact"));
             assertThat(
                             restore(broker.address(), store.url(), "--yes", "--without-users")
                                     .ok()

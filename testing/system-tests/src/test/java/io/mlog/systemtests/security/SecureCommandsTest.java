@@ -68,6 +68,7 @@ class SecureCommandsTest {
         broker =
                 BrokerProcess.in(folder.resolve("data"))
                         .flag("--log-level", "debug", "--login-lifetime-ms", "2000")
+                        .flag("--oauth-shared-users=admin")
                         .environment("MLOG_METRICS_TOKEN", METRICS_TOKEN);
         issuer = TokenIssuer.trustedBy(broker, folder.resolve("keys.json"));
         files = SecureFiles.secure(folder.resolve("secure"), broker);

@@ -13,7 +13,7 @@ import { mlog } from './shell.js';
 import { PagedTable, Paging, Section } from './table.js';
 
 const nameCell = group => html`
-  <a href=${groupUrl(group.name)}>${group.name || '(no name)'}</a>${group.share && html` <span class="quiet">share group</span>`}`;
+  <a class=${group.share ? 'in-text' : undefined} href=${groupUrl(group.name)}>${group.name || '(no name)'}</a>${group.share && html` <span class="quiet">share group</span>`}`;
 
 /** The columns for these groups; `detailed` adds the state, and the columns of share groups if there is one. */
 export function groupColumns(groups, { detailed = true } = {}) {
