@@ -30,6 +30,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.Retry;
 import io.mlog.services.text.ReleasedErrors;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryIdentity;
@@ -65,7 +66,7 @@ record BrokerRegistration(
         int expectedNodes) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistration.class);
     private static final long SAY_EVERY_MS = 10_000;
-    private static final long ASK_AGAIN_MS = 100;
+    private static final Retry RETRY = Retry.every(100);
     private static final long LOOK_AROUND_MS = 1000;
 
     /** The resources that a start needs. */
@@ -208,7 +209,7 @@ record BrokerRegistration(
                     Readiness.Phase.STARTING,
                     "waiting for the %d nodes of bootstrap-expect to join the metadata quorum"
                             .formatted(expectedNodes));
-            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+            TimeUnit.MILLISECONDS.sleep(RETRY.delayMs(1));
         }
     }
 
@@ -297,7 +298,7 @@ record BrokerRegistration(
                 && (refused.code() == ErrorCode.NOT_READY
                         || ReleasedErrors.isClusterNotCreated(refused.message()))) {
             // The first node has announced the cluster and has not yet created it.
-            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+            TimeUnit.MILLISECONDS.sleep(RETRY.delayMs(1));
             registered =
                     untilDone(
                             start, metadata, () -> log.submit(registration(start)), clusterMembers);
@@ -400,7 +401,7 @@ record BrokerRegistration(
                     toldNanos = System.nanoTime();
                     LOG.info("{}", waiting);
                 }
-                TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+                TimeUnit.MILLISECONDS.sleep(RETRY.delayMs(1));
                 answer = ask.again();
             }
         }

@@ -120,7 +120,10 @@ final class BrokerStart {
     /** Time between two checks of followers by their leaders. */
     private static final long TICK_MS = 500;
 
-    /** Time between two attempts to open logs that could not be opened. */
+    /**
+     * Time between two attempts to open logs that could not be opened. {@code Retry} is not used,
+     * because this is the period of a tick that always runs.
+     */
     private static final long OPEN_AGAIN_MS = 1000;
 
     private static final int FSYNC_THREADS = 4;

@@ -10,6 +10,7 @@ import io.mlog.features.FeatureContext;
 import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Feature;
+import io.mlog.services.Retry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * without named listeners writes nothing.
  */
 final class ListenerRegistration implements Feature {
-    private static final long RETRY_MS = 500;
+    private static final Retry RETRY = Retry.every(500);
 
     private final FeatureContext broker;
     private final ConfigOwner owner;
@@ -53,7 +54,7 @@ final class ListenerRegistration implements Feature {
                     .submit(new MetadataCommand.SetConfigs(owner, false, edits))
                     .whenComplete((_, _) -> {
                         if (!closed) {
-                            broker.timer().after(RETRY_MS, this::checkAgain);
+                            broker.timer().after(RETRY.delayMs(1), this::checkAgain);
                         }
                     });
         }

@@ -12,6 +12,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.records.MarkerBatch;
+import io.mlog.services.Retry;
 import io.mlog.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * partition's lock.
  */
 final class LinkedLeader {
-    private static final long RETRY_MS = 1000;
+    private static final Retry RETRY = Retry.every(1000);
 
     private final ReplicaState replica;
     private final PartitionLog log;
@@ -306,6 +307,6 @@ final class LinkedLeader {
                         step.run();
                     }
                 };
-        replica.context().timer().after(RETRY_MS, () -> replica.locked(ifLeading));
+        replica.context().timer().after(RETRY.delayMs(1), () -> replica.locked(ifLeading));
     }
 }

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalRetention {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    /** {@code Retry} is not used, because this is a rate limit on the checks after a failure. */
     private static final long RETRY_MS = 1000;
 
     /** A check may also fail because an upload has just replaced the manifest. */

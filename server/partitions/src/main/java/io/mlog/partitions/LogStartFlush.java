@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
+import io.mlog.services.Retry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class LogStartFlush implements FlushTarget {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
-    private static final long RETRY_MS = 1000;
+    private static final Retry RETRY = Retry.every(1000);
 
     private final FlushTicket ticket = new FlushTicket();
     private final ReplicaState replica;
@@ -53,7 +54,7 @@ final class LogStartFlush implements FlushTarget {
                     replica.name(),
                     failure.reason());
             retrying = true;
-            replica.context().timer().after(RETRY_MS, this::retry);
+            replica.context().timer().after(RETRY.delayMs(1), this::retry);
         }
     }
 

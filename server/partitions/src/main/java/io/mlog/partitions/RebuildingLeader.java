@@ -6,6 +6,7 @@ import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
+import io.mlog.services.Retry;
 import io.mlog.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RebuildingLeader implements Role {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
-    private static final long RETRY_MS = 1000;
+    private static final Retry RETRY = Retry.every(1000);
 
     private final ReplicaState replica;
     private final PartitionView view;
@@ -256,7 +257,7 @@ final class RebuildingLeader implements Role {
         replica.context()
                 .timer()
                 .after(
-                        RETRY_MS,
+                        RETRY.delayMs(1),
                         () -> {
                             if (isPresent()) {
                                 begin();

@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class RemoteRepair {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteRepair.class);
 
-    /** An attempt downloads a whole object, so a loss is rarely tried again. */
+    /**
+     * An attempt downloads a whole object, so a loss is rarely tried again. {@code Retry} is not
+     * used, because a periodic check polls {@link #isDue}.
+     */
     private static final long RETRY_MS = 300_000;
 
     /** An upload can take the next version of the remote log first. */

@@ -28,6 +28,8 @@ public final class ClientTable {
     static final int MAX_BYTES = 8 << 20;
     static final long KEPT_MS = 3_600_000;
     private static final int MAX_NAME_CHARS = 200;
+
+    /** {@code Retry} is not used, because this is a rate limit that each request checks. */
     private static final long RETRY_MS = 10_000;
 
     private final MemoryBudget memory;

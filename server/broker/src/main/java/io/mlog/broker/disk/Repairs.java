@@ -48,7 +48,10 @@ import org.slf4j.LoggerFactory;
 public final class Repairs implements Feature, RepairService {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
     private static final long CHECK_MS = 200;
+
+    /** {@code Retry} is not used, because a periodic check polls for the repairs that are due. */
     private static final long RETRY_MS = 2000;
+
     private static final long REMOTE_CHECK_MS = 5000;
     private static final int READ_TIMEOUT_MS = 10_000;
     private static final int MAX_WAITING = 64;

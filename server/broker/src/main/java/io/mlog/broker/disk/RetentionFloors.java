@@ -13,6 +13,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.RecordErasure;
 import io.mlog.services.Feature;
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * not block.
  */
 public final class RetentionFloors implements Feature, RecordErasure {
-    private static final long RETRY_MS = 1000;
+    private static final Retry RETRY = Retry.every(1000);
 
     private final MetadataLog log;
     private final HostedPartitions hosted;
@@ -79,7 +80,7 @@ public final class RetentionFloors implements Feature, RecordErasure {
                     commit(due.subList(0, Math.min(due.size(), MetadataLimits.CHANGES_AT_ONCE)))
                             .whenComplete((_, failure) ->
                                     timer.after(
-                                            failure == null ? 0 : RETRY_MS,
+                                            failure == null ? 0 : RETRY.delayMs(1),
                                             () -> commitUntilDone(due)));
         }
     }

@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * of any broker, and no limit while too few brokers have responded. Guarded by its monitor.
  */
 public final class PeerSettings implements Feature {
+    /** {@code Retry} is not used, because this is the period of a tick that always runs. */
     private static final long RETRY_MS = 1000;
+
     private static final int TIMEOUT_MS = 5000;
     private static final long PAUSE_WARNING_MS = 60_000;
     private static final String NO_LIMIT = "-1";

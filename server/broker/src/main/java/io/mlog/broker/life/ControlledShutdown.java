@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlledShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdown.class);
+
+    /** {@code Retry} is not used, because this is the interval of a blocking poll. */
     private static final long ASK_AGAIN_MS = 100;
 
     private final BrokerSession.Identity identity;

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * whose ordinary frame is first, within a small reserve.
  */
 final class FrameBudget {
-    /** How often a waiting connection checks whether memory was released before its turn. */
+    /**
+     * How often a waiting connection checks whether memory was released before its turn.
+     * {@code Retry} is not used, because this is a polling interval.
+     */
     static final int RETRY_MS = 50;
 
     private static final int ORDINARY_REQUEST_BYTES = 2 << 20;

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * monitor.
  */
 public final class ProviderSession {
+    /**
+     * {@code Retry} is not used, because this is a rate limit on the refreshes that callers
+     * trigger.
+     */
     private static final long RETRY_MS = 10_000;
 
     private final Function<String, CompletableFuture<Grant>> provider;

@@ -17,6 +17,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.log.PartitionLog;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogReports {
     private static final Logger LOG = LoggerFactory.getLogger(LogReports.class);
-    private static final long AGAIN_MS = 1000;
+    private static final Retry RETRY = Retry.every(1000);
 
     private final IsrMember self;
     private final MetadataLog log;
@@ -199,7 +200,8 @@ public final class LogReports {
                     Plural.of(said.size(), "log"),
                     failure.toString());
             timer.after(
-                    AGAIN_MS, () -> said.forEach(each -> reports.addAgain(each.partition(), each)));
+                    RETRY.delayMs(1),
+                    () -> said.forEach(each -> reports.addAgain(each.partition(), each)));
         } else if (result instanceof CommandResult.Refused refused) {
             // This broker is fenced, or of another boot: the image that says so comes next.
             LOG.info(

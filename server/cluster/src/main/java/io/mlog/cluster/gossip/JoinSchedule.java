@@ -20,7 +20,10 @@ import java.util.Map;
 final class JoinSchedule {
     static final long EAGER_MS = 3_000;
     static final int EAGER_PEERS = 2;
+
+    /** {@code Retry} is not used, because the cluster module cannot depend on services. */
     static final long FIRST_MS = 100;
+
     static final long LONGEST_ALONE_MS = 2_000;
     static final long LONGEST_MS = 5_000;
     static final long FORGOTTEN_MS = 24 * 3600 * 1000L;

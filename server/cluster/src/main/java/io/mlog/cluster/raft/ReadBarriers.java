@@ -20,6 +20,8 @@ import java.util.concurrent.TimeoutException;
  */
 final class ReadBarriers {
     private static final int QUESTION_MS = 1000;
+
+    /** {@code Retry} is not used, because the cluster module cannot depend on services. */
     private static final int RETRY_MS = 20;
 
     private final LeaderLocator leaders;

@@ -38,7 +38,9 @@ public final class DiskPace {
     /** A busy disk has an occasional long fsync. A slow disk causes at least six doubts. */
     private static final int MAX_DOUBTS = 2;
 
+    /** {@code Retry} is not used, because the core module cannot depend on services. */
     private static final long MIN_RECOVERY_MS = 30_000;
+
     private static final long MAX_RECOVERY_MS = 32 * MIN_RECOVERY_MS;
     private static final long PAUSE_MS = 1000;
 

@@ -7,6 +7,7 @@ import io.mlog.groups.embed.KeptRecord.RecordKey;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.MlogException;
 import io.mlog.services.CoordinatorLog;
+import io.mlog.services.Retry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KeptPartition {
     private static final Logger LOG = LoggerFactory.getLogger(KeptPartition.class);
-    private static final long RETRY_MS = 1_000;
+    private static final Retry RETRY = Retry.every(1_000);
 
     /** More than a record takes besides its key and value. */
     private static final int RECORD_OVERHEAD_BYTES = 32;
@@ -121,7 +122,7 @@ final class KeptPartition {
             settle();
         } else if (later) {
             context.timer.add(
-                    new TimerTask(RETRY_MS) {
+                    new TimerTask(RETRY.delayMs(1)) {
                         @Override
                         public void run() {
                             synchronized (KeptPartition.this) {
@@ -155,7 +156,7 @@ final class KeptPartition {
         LOG.warn(
                 "cannot update the offsets of deleted topics in {}; retrying every {} ms: {}",
                 name,
-                RETRY_MS,
+                RETRY.delayMs(1),
                 MlogException.causeOf(failure).toString());
         return false;
     }

@@ -28,6 +28,7 @@ import io.mlog.model.TopicId;
 import io.mlog.services.BrokerService;
 import io.mlog.services.ConfigEntry;
 import io.mlog.services.FindingReport;
+import io.mlog.services.Retry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
 public final class TopicSync implements LinkTask {
     private static final Logger LOG = LoggerFactory.getLogger(TopicSync.class);
     private static final int DISCARD_ATTEMPTS = 20;
-    private static final long DISCARD_PAUSE_MS = 200;
+    private static final Retry DISCARD_RETRY = Retry.every(200);
     private static final int TOPICS_PER_COMMAND = 50;
 
     /** A full cluster rejects every further topic, so a run then ends early. */
@@ -302,7 +303,7 @@ public final class TopicSync implements LinkTask {
         private void addAfterDiscard(List<Change> batch) {
             List<Change> waiting = batch.stream().filter(this::awaitsDiscard).toList();
             for (int i = 0; i < DISCARD_ATTEMPTS && !waiting.isEmpty() && !isOutdated(); i++) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(DISCARD_PAUSE_MS));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(DISCARD_RETRY.delayMs(1)));
                 LinkSteps.commit(
                         context.log(), waiting.stream().flatMap(it -> it.steps.stream()).toList());
                 waiting = waiting.stream().filter(this::awaitsDiscard).toList();

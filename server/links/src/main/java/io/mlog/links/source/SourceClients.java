@@ -51,7 +51,10 @@ import org.apache.kafka.common.utils.internals.LogContext;
 final class SourceClients {
     static final int REQUEST_TIMEOUT_MS = 10_000;
     static final int CONNECT_TIMEOUT_MS = 5_000;
+
+    /** {@code Retry} is not used, because Kafka's client classes apply this backoff themselves. */
     private static final int BACKOFF_MS = 50;
+
     private static final int MAX_BACKOFF_MS = 1_000;
     private static final int IDLE_MS = 300_000;
     private static final int MAX_SASL_RESPONSE_BYTES = 512 << 10;

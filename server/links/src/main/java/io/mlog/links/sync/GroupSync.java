@@ -38,6 +38,8 @@ public final class GroupSync implements LinkTask {
     private static final long PATIENCE_MS = 2_000;
 
     private static final long COMPARISON_PATIENCE_MS = 10_000;
+
+    /** {@code Retry} is not used, because this delay grows linearly with the number of failures. */
     private static final long RETRY_MS = 50;
 
     private final FeatureContext context;

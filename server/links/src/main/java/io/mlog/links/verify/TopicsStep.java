@@ -17,6 +17,7 @@ import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.VerifyLink;
 import io.mlog.services.BrokerService;
+import io.mlog.services.Retry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
 final class TopicsStep {
     private static final long STEP_MS = 1_000;
     private static final int MAX_SENTENCES = 200;
-    private static final long RETRY_MS = 100;
+    private static final Retry RETRY = Retry.every(100);
 
     /** Enough for an election, and for the link to notice a new topic or partition. */
     private static final long PATIENCE_MS = 20_000;
@@ -243,7 +244,7 @@ final class TopicsStep {
     private boolean waits(long attemptNanos) {
         cursor.patient &= cursor.waitedMs < PATIENCE_MS;
         if (cursor.patient) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY.delayMs(1)));
             cursor.waitedMs += msSince(attemptNanos);
         }
         return cursor.patient;

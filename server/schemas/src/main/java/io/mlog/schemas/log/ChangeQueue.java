@@ -6,6 +6,7 @@ import io.mlog.schemas.api.Outcome;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.services.RegistryApi;
+import io.mlog.services.Retry;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -30,7 +31,7 @@ public final class ChangeQueue {
     /** After its sender has given up and sent it again, a change could undo a later one. */
     private static final long FORWARDED_PATIENCE_MS = RegistryLog.FORWARD_TIMEOUT_MS - 2000;
 
-    private static final long RETRY_MS = 100;
+    private static final Retry RETRY = Retry.every(100);
 
     private final RegistryLog log;
     private final LogFollower follower;
@@ -243,7 +244,7 @@ public final class ChangeQueue {
             if (!forwarded
                     && worker.nowMs() < deadlineMs
                     && !(mayBeWritten && request.method().equals("DELETE"))) {
-                worker.after(RETRY_MS, this::attempt);
+                worker.after(RETRY.delayMs(1), this::attempt);
             } else if (mayBeWritten) {
                 end(
                         new RegistryException(

@@ -14,6 +14,7 @@ import io.mlog.services.Caller;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegistryAccess;
 import io.mlog.services.RegistryWrites;
+import io.mlog.services.Retry;
 import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectWrites implements RegistryWrites {
     private static final long PATIENCE_MS = 10_000;
     private static final long MAX_WORK_MS = 5000;
-    private static final long RETRY_MS = 5;
+    private static final Retry RETRY = Retry.every(5);
     private static final long MEMORY_WAIT_MS = 1000;
 
     /** After decompression. More would hold up the registry's thread for too long. */
@@ -102,7 +103,7 @@ public final class DirectWrites implements RegistryWrites {
                             && follower.nextOffset() == write.logEndOffset.getAsLong()) {
                         var _ = write.result.completeAsync(() -> check(write), Runnable::run);
                     } else if (failure == null && worker.nowMs() < write.deadlineMs) {
-                        worker.after(RETRY_MS, this::attempt);
+                        worker.after(RETRY.delayMs(1), this::attempt);
                         return;
                     } else {
                         write.result.completeExceptionally(

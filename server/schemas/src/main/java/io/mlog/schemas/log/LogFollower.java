@@ -13,6 +13,7 @@ import io.mlog.schemas.state.SchemaText;
 import io.mlog.schemas.state.StoredSchema;
 import io.mlog.schemas.state.Version;
 import io.mlog.services.FindingReport;
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicLoads;
 import io.mlog.services.text.Redaction;
@@ -32,7 +33,7 @@ public final class LogFollower {
     private static final Logger LOG = LoggerFactory.getLogger(LogFollower.class);
 
     private static final long PATIENCE_MS = 5000;
-    private static final long RETRY_MS = 100;
+    private static final Retry RETRY = Retry.every(100);
     private static final long REFRESH_MS = 10_000;
 
     /** Compaction may have removed a tombstone that a follower this far behind has not seen. */
@@ -289,7 +290,7 @@ public final class LogFollower {
 
     private void retry(long deadlineMs, Throwable failure) {
         if (worker.nowMs() < deadlineMs) {
-            worker.after(RETRY_MS, () -> read(deadlineMs));
+            worker.after(RETRY.delayMs(1), () -> read(deadlineMs));
         } else {
             end(
                     new RegistryException(

@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Remedy;
 import io.mlog.services.DeadLetterAccess;
 import io.mlog.services.LogSummary;
+import io.mlog.services.Retry;
 import io.mlog.shares.deadletter.DeadLetters;
 import io.mlog.shares.deadletter.UnusableTopicException;
 import java.util.ArrayDeque;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class DeadLetterQueue implements ShareGroupDLQManager {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
-    private static final long RETRY_MS = 250;
-    private static final long BLOCKED_RETRY_MS = 1_000;
+    private static final Retry RETRY = Retry.every(250);
+    private static final Retry BLOCKED_RETRY = Retry.every(1_000);
 
     /** Only the next dead letter would show that the cause of a discard was corrected. */
     private static final long REPORT_DISCARD_MS = 60_000;
@@ -181,7 +182,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                         + (failure instanceof MlogException known
                                 ? known.reason()
                                 : failure.toString());
-        context.after(RETRY_MS, this::writeNext);
+        context.after(RETRY.delayMs(1), this::writeNext);
     }
 
     private void block(String reason, List<Remedy> remedies) {
@@ -191,7 +192,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                 == null) {
             LOG.warn("{}: {}", lead, inFull);
         }
-        context.after(BLOCKED_RETRY_MS, this::writeNext);
+        context.after(BLOCKED_RETRY.delayMs(1), this::writeNext);
     }
 
     private void discard(List<DeadLetters.Range> ranges, String reason) {

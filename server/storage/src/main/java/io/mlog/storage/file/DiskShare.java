@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * #RETRY_MS} ms. Any thread.
  */
 public final class DiskShare {
+    /** {@code Retry} is not used, because the storage module cannot depend on services. */
     public static final long RETRY_MS = 50;
 
     /** Small beside any reserve, and still enough for some thousand offset commits of a group. */

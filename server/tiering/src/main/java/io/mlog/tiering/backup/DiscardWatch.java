@@ -3,6 +3,7 @@ package io.mlog.tiering.backup;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.TopicId;
+import io.mlog.services.Retry;
 import java.util.Set;
 
 /**
@@ -12,10 +13,10 @@ import java.util.Set;
 public final class DiscardWatch {
     public static final long TICK_MS = 200;
 
-    private static final long MAX_RETRY_MS = 60_000;
+    private static final Retry RETRY = new Retry(TICK_MS, 60_000);
 
     private Set<TopicId> seen = Set.of();
-    private long retryMs;
+    private int attempts;
     private long dueMs;
 
     /** Whether an attempt is due. The caller then makes it. */
@@ -26,8 +27,8 @@ public final class DiscardWatch {
         if (pending.isEmpty() || (!added && nowMs < dueMs)) {
             return false;
         }
-        retryMs = added ? TICK_MS : Math.min(2 * retryMs, MAX_RETRY_MS);
-        dueMs = nowMs + retryMs;
+        attempts = added ? 1 : attempts + 1;
+        dueMs = nowMs + RETRY.delayMs(attempts);
         return true;
     }
 }

@@ -8,6 +8,7 @@ public final class StoreChecks {
     /** A store that does not respond delays other work, and its error reports, only this long. */
     private static final long PATIENCE_MS = 3000;
 
+    /** {@code Retry} is not used, because {@link #tick} polls whether a check is due. */
     private static final long RETRY_MS = 5000;
 
     private final StoreGuard guard;

@@ -52,7 +52,10 @@ public final class RemoteReader {
     /** How long a failed download is reported before it is repeated. */
     private static final long FAILURE_MS = 1000;
 
-    /** How long no download starts after the cache had no room, or after a failure under load. */
+    /**
+     * How long no download starts after the cache had no room, or after a failure under load.
+     * {@code Retry} is not used, because the pause applies to all downloads, not to one operation.
+     */
     private static final long PAUSE_MS = 100;
 
     /** The reader of an older queue entry may have left, so it is woken to repeat its read. */

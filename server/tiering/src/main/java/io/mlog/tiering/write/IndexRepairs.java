@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class IndexRepairs {
     private static final Logger LOG = LoggerFactory.getLogger(IndexRepairs.class);
+
+    /**
+     * {@code Retry} is not used, because the delay depends on the error and the duration of the
+     * attempt.
+     */
     private static final long RETRY_MS = 10_000;
 
     /** An attempt reads every footer, and only an operator can add the evidence that it lacks. */
