@@ -16,26 +16,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The role of a replica that copies its leader's log: returns the next position to fetch, takes
- * answers only while they match it (R6), and truncates the log where it differs from the leader's.
+ * The follower role of a replica. It returns the next position to fetch, accepts a fetch response
+ * only while the response matches that position (R6), and truncates the log where it diverges from
+ * the leader's log.
  *
- * <p>Guarded by the partition's lock. The lock is not held while the log is being truncated, which
- * waits for the disk: until that is done the role stays, and no other thread writes to the log.
+ * <p>Guarded by the partition's lock. The lock is not held during a truncation, which waits for the
+ * disk. Until the truncation ends, the role does not change and no other thread writes to the log.
  */
 final class FollowerReplica implements Role {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
-    /** How long a follower waits after an answer that it could not append. */
+    /** How long a follower waits after a fetch response that it could not append. */
     private static final long PAUSE_MS = 1000;
 
     private final ReplicaState replica;
     private final FetchTarget partition;
     private final int leader;
-    private final FollowerRules followership;
-    private final Condition cutEnded;
+    private final FollowerRules rules;
+    private final Condition truncationEnded;
     private final RemoteRestart remoteRestart;
     private int partitionEpoch;
-    private boolean cutting;
+    private boolean truncating;
     private boolean paused;
 
     /**
@@ -45,19 +46,19 @@ final class FollowerReplica implements Role {
     private boolean restarting;
 
     /** Nothing is fetched until the corrupt log is replaced, or a repair was attempted. */
-    private boolean damaged;
+    private boolean corrupt;
 
-    /** Whether this replica is in sync and too few replicas would be without it. */
-    private boolean needed;
+    /** Whether this replica is in the ISR, and the ISR would be below the min ISR without it. */
+    private boolean neededForMinIsr;
 
     /**
      * A log start offset that the leader relies on; nothing is fetched until it is durable (R13).
      */
-    private long takenLogStart;
+    private long requiredLogStartOffset;
 
     /**
-     * Whether the leader has agreed with a record that it still has. The whole log is then a prefix
-     * of the leader's, also above the high watermark.
+     * Whether the leader has confirmed that the logs match at a record that the leader still has.
+     * The whole log is then a prefix of the leader's log, also above the high watermark.
      */
     private boolean matchesLeader;
 
@@ -69,20 +70,20 @@ final class FollowerReplica implements Role {
     FollowerReplica(ReplicaState replica, FetchTarget partition, PartitionView view) {
         this.replica = replica;
         this.partition = partition;
-        this.cutEnded = replica.newCondition();
+        this.truncationEnded = replica.newCondition();
         this.leader = view.leader();
         this.remoteRestart = new RemoteRestart(replica, view.leaderEpoch());
-        this.followership = new FollowerRules(view.leader(), view.leaderEpoch());
-        takeIn(view);
+        this.rules = new FollowerRules(view.leader(), view.leaderEpoch());
+        updateFrom(view);
     }
 
-    private void takeIn(PartitionView view) {
+    private void updateFrom(PartitionView view) {
         int self = replica.context().self().brokerId();
         partitionEpoch = view.partitionEpoch();
-        needed = view.isr().contains(self) && !view.canSpare(self);
+        neededForMinIsr = view.isr().contains(self) && !view.canSpare(self);
     }
 
-    /** For the log. */
+    /** Describes the role in log messages. */
     @Override
     public String toString() {
         return "follows broker %d in epoch %d".formatted(leader, leaderEpoch());
@@ -90,7 +91,7 @@ final class FollowerReplica implements Role {
 
     @Override
     public int leaderEpoch() {
-        return followership.leaderEpoch();
+        return rules.leaderEpoch();
     }
 
     @Override
@@ -99,73 +100,73 @@ final class FollowerReplica implements Role {
     }
 
     int leaderId() {
-        return followership.leaderId();
+        return rules.leaderId();
     }
 
     // ---- metadata
 
-    /** The replica has taken this role: it has to fetch soon, with a log that is durable enough. */
+    /** Called after the replica has taken this role. Makes the log durable and starts fetching. */
     void begin(PartitionView view) {
         replica.flushUnlessSafe();
         if (!replica.tiered().remote().isEmpty() && replica.tiered().policy().isDisabled()) {
-            // The leader deletes the remote log on the evidence of the reported start offset.
-            takenLogStart = replica.log().logStartOffset();
+            // The leader deletes the remote log based on the start offset that followers report.
+            requiredLogStartOffset = replica.log().logStartOffset();
             replica.saveLogStartSoon();
         }
-        damaged =
+        corrupt =
                 replica.log().isDamaged()
                         && !view.isr().contains(replica.context().self().brokerId());
-        beginAnewWhenLeftOut();
+        rebuildIfOutsideMaximalIsr();
         fetchable();
     }
 
-    /** A newer image of the same leadership. */
+    /** Applies newer metadata with the same leader epoch. */
     void changed(PartitionView view) {
-        takeIn(view);
-        beginAnewWhenLeftOut();
+        updateFrom(view);
+        rebuildIfOutsideMaximalIsr();
     }
 
     /**
-     * Replaces a damaged log by a copy of the leader's, once the metadata does not count on it.
-     * Only before it has agreed with the leader's log in this epoch: so the leader has not counted
-     * on it either, and cannot before the log is complete again, since nothing is fetched
-     * meanwhile.
+     * Rebuilds a corrupt log from the leader once this replica is neither in the ISR nor eligible
+     * for election. This happens only before the log has matched the leader's log in this epoch, so
+     * the leader has not counted this replica either. The leader cannot count it until the log is
+     * complete again, because nothing is fetched during the reset.
      */
-    private void beginAnewWhenLeftOut() {
-        if (!damaged || replica.countedOn() || !replica.repair().needsRebuild()) {
+    private void rebuildIfOutsideMaximalIsr() {
+        if (!corrupt || replica.countedOn() || !replica.repair().needsRebuild()) {
             return;
         }
-        damaged = false;
+        corrupt = false;
         replica.repair().truncationFailed(false);
         LOG.warn(
                 "the local replica of {} is corrupt: rebuilding it from broker {}",
                 replica.name(),
                 leaderId());
-        FollowerTruncation cut = FollowerTruncation.anew(replica.tiered().startOffset());
-        cutting = true;
+        FollowerTruncation truncation = FollowerTruncation.anew(replica.tiered().startOffset());
+        truncating = true;
         replica.defer(() -> {
-            carryOut(cut);
+            truncate(truncation);
             replica.locked(this::fetchable);
         });
     }
 
-    /** Continues with a log that is repaired, or that a new copy would not improve. */
+    /** Resumes fetching if the log is repaired, or if a rebuild would not improve it. */
     void repairAttempted() {
-        if (damaged && !replica.repair().isDue() && !replica.repair().needsRebuild()) {
-            damaged = false;
+        if (corrupt && !replica.repair().isDue() && !replica.repair().needsRebuild()) {
+            corrupt = false;
             fetchable();
         }
-        beginAnewWhenLeftOut();
+        rebuildIfOutsideMaximalIsr();
     }
 
-    // ---- asking
+    // ---- fetch requests
 
-    /** Tells the fetchers to ask for the position again. */
+    /** Notifies the fetchers that they must read {@link #position} again. */
     void fetchable() {
         replica.defer(() -> replica.context().followers().fetchable(partition));
     }
 
-    /** More of the log is flushed. */
+    /** Called when the flushed offset has advanced. */
     void logFlushed() {
         if (position().isPresent()) {
             fetchable();
@@ -174,100 +175,106 @@ final class FollowerReplica implements Role {
 
     /**
      * The next position to fetch. Empty until the log is as durable as required. Also empty while
-     * the disk takes no writes, unless this replica is needed in the ISR: a follower that does not
-     * fetch soon leaves it.
+     * the disk accepts no writes, unless this replica is needed for the min ISR, because a follower
+     * that does not fetch soon leaves the ISR.
      */
     Optional<FetchPosition> position() {
-        if (cutting || (replica.disk() != Verdict.SOUND && !needed)) {
+        if (truncating || (replica.disk() != Verdict.SOUND && !neededForMinIsr)) {
             return Optional.empty();
         }
         long durableStart = replica.log().durableLogStartOffset();
-        if (durableStart < Math.min(takenLogStart, replica.log().logStartOffset())) {
+        if (durableStart < Math.min(requiredLogStartOffset, replica.log().logStartOffset())) {
             return Optional.empty();
         }
-        return paused || restarting || damaged || !replica.isSafe()
+        return paused || restarting || corrupt || !replica.isSafe()
                 ? Optional.empty()
                 : Optional.of(
                         new FetchPosition(
-                                followership.leaderId(),
-                                followership.leaderEpoch(),
+                                rules.leaderId(),
+                                rules.leaderEpoch(),
                                 replica.log().logEndOffset(),
                                 replica.log().latestEpoch(),
                                 durableStart));
     }
 
-    // ---- answers
+    // ---- fetch responses
 
-    /** Takes an answer of the leader, as {@link FetchTarget#received}. Takes the lock. */
-    void received(FetchPosition asked, ReplicaData data) {
+    /** Handles a fetch response; see {@link FetchTarget#received}. Takes the lock. */
+    void received(FetchPosition requested, ReplicaData data) {
         CopiedRun run =
                 CopiedRun.check(
                         data.records(),
-                        asked.fetchOffset(),
-                        asked.lastFetchedEpoch(),
-                        asked.leaderEpoch());
-        FollowerTruncation cut;
+                        requested.fetchOffset(),
+                        requested.lastFetchedEpoch(),
+                        requested.leaderEpoch());
+        FollowerTruncation truncation;
         replica.lock();
         try {
-            cut = takes(asked) ? take(data, run) : null;
+            truncation = isCurrentPosition(requested) ? handleResponse(data, run) : null;
         } finally {
             replica.unlock();
         }
-        if (cut != null) {
-            carryOut(cut);
+        if (truncation != null) {
+            truncate(truncation);
         }
         replica.runDeferred();
     }
 
-    /** Whether {@code asked} is still the present position. */
-    private boolean takes(FetchPosition asked) {
+    /** Whether {@code requested} is still the current fetch position. */
+    private boolean isCurrentPosition(FetchPosition requested) {
         return replica.stopped() == null
                 && replica.role() == this
-                && !cutting
+                && !truncating
                 && !paused
                 && !restarting
-                && followership.takes(
-                        asked.leaderId(),
-                        asked.leaderEpoch(),
-                        asked.fetchOffset(),
-                        asked.lastFetchedEpoch(),
+                && rules.takes(
+                        requested.leaderId(),
+                        requested.leaderEpoch(),
+                        requested.fetchOffset(),
+                        requested.lastFetchedEpoch(),
                         replica.log().logEndOffset(),
                         replica.log().latestEpoch());
     }
 
-    /** Appends the answer, unless the log must be truncated first: then returns the truncation. */
-    private @Nullable FollowerTruncation take(ReplicaData data, CopiedRun run) {
+    /**
+     * Appends the response's records, unless the log must be reset or truncated first.
+     *
+     * @return the truncation that the caller must run; null if none is needed or another thread
+     *     runs it
+     */
+    private @Nullable FollowerTruncation handleResponse(ReplicaData data, CopiedRun run) {
         if (remoteRestart.isNeeded(data)) {
             restarting = true;
             replica.defer(() -> remoteRestart.plan(data, this::restart));
             return null;
         }
-        FollowerTruncation cut = cutFor(data);
-        // The answer's records are valid only in this call. And only the fetcher's own pauses stop
-        // a truncation that removes nothing from being repeated at once.
-        if (cut != null && cut.rest() == null && cut.offset() < replica.log().logEndOffset()) {
+        FollowerTruncation truncation = truncationFor(data);
+        // Two kinds of truncation stay on the fetcher's thread. One appends the response's records,
+        // which are valid only during this call. The other removes nothing, and only the fetcher's
+        // own backoff keeps it from being repeated immediately.
+        if (truncation != null && truncation.rest() == null && truncation.offset() < replica.log().logEndOffset()) {
             restarting = true;
             replica.defer(
-                    () -> replica.context().followers().truncate(() -> restart(Optional.of(cut))));
+                    () -> replica.context().followers().truncate(() -> restart(Optional.of(truncation))));
             return null;
         }
-        if (cut != null) {
-            cutting = true;
+        if (truncation != null) {
+            truncating = true;
         } else if (data.error() == ErrorCode.NONE) {
             append(data, run);
             remoteRestart.copying();
         }
-        return cut;
+        return truncation;
     }
 
     /** Blocks on the disk, without the lock. */
-    private void restart(Optional<FollowerTruncation> cut) {
-        if (cut.isPresent() && beginCut()) {
-            carryOut(cut.get());
+    private void restart(Optional<FollowerTruncation> truncation) {
+        if (truncation.isPresent() && beginTruncation()) {
+            truncate(truncation.get());
         }
         replica.locked(() -> {
             restarting = false;
-            if (cut.isPresent()) {
+            if (truncation.isPresent()) {
                 fetchable();
             } else {
                 pause();
@@ -275,11 +282,11 @@ final class FollowerReplica implements Role {
         });
     }
 
-    private boolean beginCut() {
+    private boolean beginTruncation() {
         replica.lock();
         try {
-            boolean begins = replica.stopped() == null && replica.role() == this && !cutting;
-            cutting |= begins;
+            boolean begins = replica.stopped() == null && replica.role() == this && !truncating;
+            truncating |= begins;
             return begins;
         } finally {
             replica.unlock();
@@ -291,8 +298,8 @@ final class FollowerReplica implements Role {
         return remoteRestart.problem();
     }
 
-    /** The truncation needed before anything can be copied, null when none is. */
-    private @Nullable FollowerTruncation cutFor(ReplicaData data) {
+    /** The truncation that is needed before records can be appended; null if none is needed. */
+    private @Nullable FollowerTruncation truncationFor(ReplicaData data) {
         if (data.error() == ErrorCode.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0) {
             LOG.info(
                     "resetting the log of {} to offset {}, the leader's log start offset",
@@ -305,11 +312,11 @@ final class FollowerReplica implements Role {
         }
         boolean isEmpty = replica.log().logStartOffset() == replica.log().logEndOffset();
         if (data.divergence().isEmpty()) {
-            return isEmpty ? toBeginOf(data) : null;
+            return isEmpty ? resetToBatchStart(data) : null;
         }
         if (isEmpty) {
-            // Only a restart removes the leader epoch that an empty log remembers. The leader may
-            // have other records from the end of that epoch on.
+            // Only a reset removes the leader epoch that an empty log remembers. The leader may
+            // have different records after the end of that epoch.
             return FollowerTruncation.anew(
                     Math.min(replica.log().logEndOffset(), data.divergence().get().offset()));
         }
@@ -336,10 +343,10 @@ final class FollowerReplica implements Role {
 
     /**
      * Handles a leader's log that starts within a batch, because the first records of that batch
-     * were deleted. Batches are copied whole, so this log begins with the whole batch, and takes
-     * over the leader's log start as soon as it has the batch.
+     * were deleted. Batches are replicated whole, so this log begins with the whole batch, and
+     * adopts the leader's log start offset as soon as it has the batch.
      */
-    private @Nullable FollowerTruncation toBeginOf(ReplicaData data) {
+    private @Nullable FollowerTruncation resetToBatchStart(ReplicaData data) {
         OptionalLong begin = CopiedRun.beginsBelow(data.records(), replica.log().logEndOffset());
         if (begin.isEmpty()) {
             return null;
@@ -353,11 +360,11 @@ final class FollowerReplica implements Role {
     }
 
     /**
-     * Appends the valid part of the answer, according to {@code run}, and takes over the leader's
-     * log start and high watermark.
+     * Appends the part of the response that {@code run} found valid, and adopts the leader's log
+     * start offset and high watermark.
      */
     private void append(ReplicaData data, CopiedRun run) {
-        ByteBuffer good = data.records().duplicate().limit(run.end());
+        ByteBuffer validBatches = data.records().duplicate().limit(run.end());
         matchesLeader |=
                 data.logStartOffset() >= 0
                         && replica.log().logEndOffset()
@@ -365,10 +372,10 @@ final class FollowerReplica implements Role {
         try {
             replica.log()
                     .rollForHold(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
-            if (good.hasRemaining()) {
-                appendCopied(good);
+            if (validBatches.hasRemaining()) {
+                appendCopied(validBatches);
             }
-            follow(data.logStartOffset(), data.highWatermark());
+            adoptLeaderOffsets(data.logStartOffset(), data.highWatermark());
         } catch (MlogException failure) {
             failed(failure);
             return;
@@ -388,25 +395,28 @@ final class FollowerReplica implements Role {
     }
 
     /**
-     * The log start comes first: records below it may differ from the leader's, and must not be
-     * read.
+     * Advances the log start offset before the high watermark, because records below the leader's
+     * log start offset may differ from the leader's and must not be read.
      */
-    private void follow(long leadersStart, long leadersHighWatermark) {
-        long logEnd = replica.log().logEndOffset();
-        if (leadersStart > replica.log().logStartOffset()) {
-            advanceLogStart(Math.min(leadersStart, logEnd));
+    private void adoptLeaderOffsets(long leaderLogStartOffset, long leaderHighWatermark) {
+        long logEndOffset = replica.log().logEndOffset();
+        if (leaderLogStartOffset > replica.log().logStartOffset()) {
+            advanceLogStart(Math.min(leaderLogStartOffset, logEndOffset));
         }
-        if (leadersStart > replica.log().durableLogStartOffset()) {
-            takenLogStart = Math.min(leadersStart, logEnd);
+        if (leaderLogStartOffset > replica.log().durableLogStartOffset()) {
+            requiredLogStartOffset = Math.min(leaderLogStartOffset, logEndOffset);
             replica.saveLogStartSoon();
         }
-        replica.highWatermark().raise(Math.min(leadersHighWatermark, logEnd));
+        replica.highWatermark().raise(Math.min(leaderHighWatermark, logEndOffset));
         replica.highWatermark().raise(replica.log().logStartOffset());
-        boolean reached = leadersHighWatermark >= 0 && leadersHighWatermark <= logEnd;
+        boolean reached = leaderHighWatermark >= 0 && leaderHighWatermark <= logEndOffset;
         replica.publishToConsumers(reached || replica.everTold());
     }
 
-    /** Records above the high watermark are held only if the leader is known to have had them. */
+    /**
+     * Records above the high watermark are kept for undeletion only if the leader is known to have
+     * had them.
+     */
     private void advanceLogStart(long offset) {
         long committed = replica.highWatermark().value();
         if (committed < offset
@@ -418,47 +428,47 @@ final class FollowerReplica implements Role {
         replica.log().advanceLogStart(offset);
     }
 
-    // ---- cutting
+    // ---- truncation
 
     @Override
     public boolean isCutting() {
-        return cutting;
+        return truncating;
     }
 
     @Override
     public void awaitCut() {
-        while (cutting) {
-            cutEnded.awaitUninterruptibly();
+        while (truncating) {
+            truncationEnded.awaitUninterruptibly();
         }
     }
 
-    /** Truncates the log without the lock, then continues. */
-    private void carryOut(FollowerTruncation cut) {
+    /** Truncates the log without the lock, then takes the lock and updates the replica's state. */
+    private void truncate(FollowerTruncation truncation) {
         MlogException failure = null;
         try {
-            cut.carryOut(replica);
+            truncation.carryOut(replica);
         } catch (MlogException e) {
             failure = e;
         }
         replica.lock();
         try {
-            cutting = false;
-            cutEnded.signalAll();
-            if (failure == null && cut.rest() != null && replica.stopped() == null) {
-                appendRest(cut.rest());
+            truncating = false;
+            truncationEnded.signalAll();
+            if (failure == null && truncation.rest() != null && replica.stopped() == null) {
+                appendRest(truncation.rest());
             }
             replica.highWatermark().truncated(replica.log().logEndOffset());
             replica.highWatermark().raise(replica.log().logStartOffset());
             replica.publishToConsumers(replica.everTold());
             if (failure != null) {
-                cutFailed(failure);
+                handleTruncationFailure(failure);
             }
         } finally {
             replica.unlock();
         }
     }
 
-    /** Still in the leadership of the request: the role has stayed during the truncation. */
+    /** The leader epoch is still that of the request, because a truncation keeps the role. */
     private void appendRest(ReplicaData data) {
         append(
                 data,
@@ -469,12 +479,12 @@ final class FollowerReplica implements Role {
                         leaderEpoch()));
     }
 
-    /** A damaged log cannot be truncated where the leader's log diverges; it is copied again. */
-    private void cutFailed(MlogException failure) {
+    /** A corrupt log that cannot be truncated at the divergence is rebuilt from the leader. */
+    private void handleTruncationFailure(MlogException failure) {
         if (failure.code() == ErrorCode.CORRUPT_MESSAGE) {
-            damaged = true;
+            corrupt = true;
             replica.repair().truncationFailed(true);
-            beginAnewWhenLeftOut();
+            rebuildIfOutsideMaximalIsr();
         } else {
             failed(failure);
         }
@@ -482,7 +492,7 @@ final class FollowerReplica implements Role {
 
     // ---- failures
 
-    /** A full disk is temporary; a log that is offline stays so. */
+    /** Pauses after a temporary failure such as a full disk. An offline log stays offline. */
     private void failed(MlogException failure) {
         if (replica.log().offlineReason().isPresent()) {
             replica.goneOffline(failure);

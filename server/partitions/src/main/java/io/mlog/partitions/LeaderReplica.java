@@ -31,10 +31,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role of a replica that leads: appends producers' batches, follows the progress of its
+ * The leader role of a replica. It appends producers' batches, tracks the progress of the
  * followers, and lets {@link LeaderState} decide which records are committed. It owns the waiting
- * produce requests, the waiting fetches of followers, and the listeners to the high watermark.
- * Guarded by the partition's lock.
+ * produce requests, the followers' waiting fetches, and the high watermark listeners. Guarded by
+ * the partition's lock.
  */
 final class LeaderReplica implements Role {
     private final ReplicaState replica;
@@ -43,8 +43,8 @@ final class LeaderReplica implements Role {
     private final ProduceWaiters produces;
     private final FetchWaiters followerFetches;
 
-    /** The present view of the leadership, for threads that cannot wait for the lock. */
-    private volatile PartitionView seen;
+    /** The partition's current metadata, for threads that cannot wait for the lock. */
+    private volatile PartitionView currentView;
 
     /** The DeleteRecords requests that wait for the low watermark; null before the first one. */
     private @Nullable ProduceWaiters deletions;
@@ -56,18 +56,19 @@ final class LeaderReplica implements Role {
     private @Nullable LinkedLeader linked;
 
     /**
-     * Begins the leadership that {@code view} gives to this broker, at the log's end.
+     * Begins the leadership that {@code view} assigns to this broker, at the log end offset.
      *
-     * @param former this broker's leadership until now, in a lower leader epoch; null when it did
-     *     not lead. Its waiting producers move to this object, and so do waiting fetches of
-     *     followers, until these are answered with the change of the leader epoch.
+     * @param former this broker's previous leadership, in a lower leader epoch; null if the broker
+     *     did not lead. Its waiting produce requests move to this object. So do the followers'
+     *     waiting fetches, until they are completed with an error for the changed leader epoch.
      */
     LeaderReplica(ReplicaState replica, PartitionView view, @Nullable LeaderReplica former) {
         this.replica = replica;
-        this.seen = view;
-        // A read-only copy confirms no guard, but knows which batches its producers will retry.
+        this.currentView = view;
+        // The admission of a read-only linked partition has confirmed no transaction guard, so it
+        // can be reused. It knows which batches the producers will retry.
         this.admission =
-                former != null && former.seen.link().isCopy()
+                former != null && former.currentView.link().isCopy()
                         ? former.admission
                         : new ProducerAdmission(replica);
         if (former == null) {
@@ -104,26 +105,26 @@ final class LeaderReplica implements Role {
         return leadership.view().partitionEpoch();
     }
 
-    /** For the log. */
+    /** Describes the role in log messages. */
     @Override
     public String toString() {
         return "led here in epoch " + leaderEpoch();
     }
 
-    /** A newer image of this leadership. */
+    /** Applies newer metadata with the same leader epoch. */
     void changed(PartitionView view) {
         leadership.changed(view, replica.nowMs());
-        seen = leadership.view();
-        decided();
+        currentView = leadership.view();
+        applyDecisions();
     }
 
-    /** The log was appended to, or more of it is flushed. */
+    /** Called when the log end offset or the flushed offset has advanced. */
     void logMoved() {
         leadership.local(
                 replica.flushesBeforeItCounts() ? Durability.GROUP : Durability.OS,
                 replica.log().flushedOffset(),
                 replica.log().logEndOffset());
-        decided();
+        applyDecisions();
     }
 
     /** Whether the high watermark includes everything that earlier leaders have committed. */
@@ -154,35 +155,36 @@ final class LeaderReplica implements Role {
     void tick(long controllerSilentMs) {
         leadership.avoid(replica.slowDisks().avoided());
         leadership.tick(controllerSilentMs, replica.nowMs());
-        decided();
+        applyDecisions();
     }
 
     /**
-     * Proposes another in-sync replica as leader, if there is one, since this log is offline or
-     * damaged and can commit nothing. Call it repeatedly until an image has another leader.
+     * Proposes another ISR member as leader, if there is one, because this log is offline or
+     * corrupt and can commit nothing. Call it repeatedly until the metadata names another leader.
      */
     void resign() {
         leadership.view().resignation().ifPresent(this::propose);
     }
 
     /**
-     * Takes a newer image of this leadership while the log is offline; has no further effects here.
+     * Records newer metadata with the same leader epoch while the log is offline. Has no other
+     * effect.
      */
     void changedOffline(PartitionView view) {
         leadership.changed(view, replica.nowMs());
-        seen = leadership.view();
+        currentView = leadership.view();
         leadership.proposal();
     }
 
     /**
-     * The proposal by which another replica leads while this broker's disk takes no writes. Empty
-     * when no replica can take over. With a full disk producers are refused at once, so the
-     * leadership is given up only when enough replicas are in sync without this one. With a stalled
-     * disk producers get no answer, so it is given up in any case. Any thread; takes no lock, since
-     * its holder may be waiting for the disk.
+     * The proposal to elect another leader while this broker's disk accepts no writes. Empty if no
+     * replica can take over. With a full disk, produce requests are rejected immediately, so the
+     * leader resigns only if enough replicas are in sync without it. With a stalled disk, producers
+     * get no response, so the leader always resigns. Any thread; takes no lock, because the lock
+     * holder may be waiting for the disk.
      */
     Optional<IsrProposal> resignation(Verdict disk) {
-        PartitionView view = seen;
+        PartitionView view = currentView;
         return disk == Verdict.STALLED || view.canSpare(view.leader())
                 ? view.resignation()
                 : Optional.empty();
@@ -190,11 +192,11 @@ final class LeaderReplica implements Role {
 
     /** See {@link SlowDisks#resignation}. Any thread; takes no lock. */
     Optional<IsrProposal> resignation(SlowDisks disks) {
-        return disks.resignation(seen);
+        return disks.resignation(currentView);
     }
 
     /** Applies the decisions of {@link LeaderState}. */
-    private void decided() {
+    private void applyDecisions() {
         if (!(replica.link() instanceof LinkView.Writable)) {
             linked().advanced();
         }
@@ -205,9 +207,9 @@ final class LeaderReplica implements Role {
         leadership.proposal().ifPresent(this::propose);
     }
 
-    private void propose(IsrProposal wish) {
+    private void propose(IsrProposal proposal) {
         replica.defer(() ->
-                replica.context().proposals().propose(replica.name(), replica.topicId(), wish));
+                replica.context().proposals().propose(replica.name(), replica.topicId(), proposal));
     }
 
     // ---- waiting for the high watermark
@@ -255,7 +257,10 @@ final class LeaderReplica implements Role {
         }
     }
 
-    /** Nothing more is committed here: refuses the waiting producers, and removes the listeners. */
+    /**
+     * Fails the waiting requests and removes the listeners, because this leader commits nothing
+     * more.
+     */
     void refuseWaiting(ErrorCode error, String message) {
         endListeners();
         produces.refuse(error, message);
@@ -265,16 +270,16 @@ final class LeaderReplica implements Role {
     }
 
     /**
-     * A waiting producer has timed out. The present leadership answers it, since the one in which
-     * it began to wait may have ended.
+     * Handles the timeout of a waiting produce request. The current leadership responds, because
+     * the leadership in which the request began to wait may have ended.
      */
     private static void expire(ReplicaState replica) {
-        if (replica.role() instanceof LeaderReplica present) {
-            present.expireProduces();
+        if (replica.role() instanceof LeaderReplica current) {
+            current.expireProduces();
         }
     }
 
-    /** Refuses the producers that have timed out; the message says how far the log is committed. */
+    /** Fails the produce requests that have timed out. The message has the high watermark. */
     private void expireProduces() {
         boolean enough = leadership.enoughReplicas();
         produces.expire(
@@ -291,7 +296,10 @@ final class LeaderReplica implements Role {
 
     // ---- producers
 
-    /** Appends; {@code whenCommitted}, if given, waits when the records are not committed yet. */
+    /**
+     * Appends batches. If they are not committed yet, {@code whenCommitted}, if given, waits for
+     * the commit.
+     */
     AppendOutcome append(
             ByteBuffer batches,
             Origin origin,
@@ -313,7 +321,7 @@ final class LeaderReplica implements Role {
                 : outcome;
     }
 
-    /** Appends records that need enough replicas to be committed, unless too few are in sync. */
+    /** Appends records with acks=all, unless the ISR is smaller than the min ISR. */
     AppendOutcome appendForAll(ByteBuffer batches, Origin origin, String principal, long now) {
         return leadership.enoughReplicas()
                 ? append(batches, origin, principal, now, replica.mayBuffer())
@@ -425,7 +433,7 @@ final class LeaderReplica implements Role {
         deletions.add(start, timeoutMs, whenDurable);
         replica.saveLogStartSoon();
         followerFetches.wakeAll();
-        decided();
+        applyDecisions();
         return start;
     }
 
@@ -433,7 +441,7 @@ final class LeaderReplica implements Role {
         return Math.min(replica.tiered().remote().start(), replica.highWatermark().value());
     }
 
-    /** The offset that a DeleteRecords request means. Throws if it is not committed. */
+    /** Resolves the offset of a DeleteRecords request. Throws if the offset is not committed. */
     long deletable(long offset) {
         long end = replica.highWatermark().value();
         boolean mayBeCommitted =
@@ -455,14 +463,14 @@ final class LeaderReplica implements Role {
 
     /** As {@link #expire}, for DeleteRecords requests; the message names the missing brokers. */
     private static void expireDeletions(ReplicaState replica) {
-        if (replica.role() instanceof LeaderReplica present && present.deletions != null) {
+        if (replica.role() instanceof LeaderReplica current && current.deletions != null) {
             long start = replica.tiered().startOffset();
             List<Integer> missing =
-                    new ArrayList<>(present.leadership.followersStartingBelow(start));
+                    new ArrayList<>(current.leadership.followersStartingBelow(start));
             if (replica.log().durableLogStartOffset() < start) {
                 missing.addFirst(replica.context().self().brokerId());
             }
-            present.deletions.expire(
+            current.deletions.expire(
                     ErrorCode.REQUEST_TIMED_OUT,
                     "log start offset %d of %s is not yet durable on brokers %s, so the deleted records could reappear; repeat the request"
                             .formatted(start, replica.name(), missing));
@@ -488,32 +496,33 @@ final class LeaderReplica implements Role {
     }
 
     /**
-     * Compares a follower's log with this one, and records its position when they agree. A fetch
-     * from a boot that is not registered may read, but does not count as progress.
+     * Compares a follower's log with this log, and records the follower's position if the logs
+     * match. A fetch from a broker incarnation that is not registered may read, but does not count
+     * as progress.
      */
-    LogComparison acknowledge(ReplicaIdentity who, ReplicaFetchPartition ask) {
-        long logEnd = replica.log().logEndOffset();
-        LogComparison agreement =
+    LogComparison acknowledge(ReplicaIdentity replicaIdentity, ReplicaFetchPartition fetch) {
+        long logEndOffset = replica.log().logEndOffset();
+        LogComparison comparison =
                 LogComparison.of(
-                        ask.fetchOffset(),
-                        ask.lastFetchedEpoch(),
-                        replica.log().endOffsetOfEpoch(ask.lastFetchedEpoch()),
+                        fetch.fetchOffset(),
+                        fetch.lastFetchedEpoch(),
+                        replica.log().endOffsetOfEpoch(fetch.lastFetchedEpoch()),
                         replica.log().logStartOffset(),
-                        logEnd);
-        if (agreement instanceof LogComparison.Agrees) {
-            IsrMember follower = new IsrMember(who.brokerId(), who.bootEpoch());
+                        logEndOffset);
+        if (comparison instanceof LogComparison.Agrees) {
+            IsrMember follower = new IsrMember(replicaIdentity.brokerId(), replicaIdentity.bootEpoch());
             leadership.reportedLogStart(
-                    follower, mayStartLower(ask, logEnd) ? 0 : ask.logStartOffset());
-            leadership.fetched(follower, ask.fetchOffset(), logEnd, replica.nowMs());
-            decided();
+                    follower, mayStartLower(fetch, logEndOffset) ? 0 : fetch.logStartOffset());
+            leadership.fetched(follower, fetch.fetchOffset(), logEndOffset, replica.nowMs());
+            applyDecisions();
         }
-        return agreement;
+        return comparison;
     }
 
     /** See {@link FetchSource#idleFetch}. */
-    @Nullable IdleFetch idleFetch(ReplicaIdentity who, FetchHeartbeat heartbeat) {
+    @Nullable IdleFetch idleFetch(ReplicaIdentity replicaIdentity, FetchHeartbeat heartbeat) {
         return leadership.idleFetch(
-                new IsrMember(who.brokerId(), who.bootEpoch()),
+                new IsrMember(replicaIdentity.brokerId(), replicaIdentity.bootEpoch()),
                 replica.log().logEndOffset(),
                 heartbeat,
                 replica.tickRequest());
@@ -525,12 +534,12 @@ final class LeaderReplica implements Role {
     }
 
     /**
-     * Whether the follower has reset its log and has not copied a batch yet. If its log start
-     * offset is inside a batch, it moves back to the start of that batch, so the offset is not
-     * final (R13).
+     * Whether the follower has reset its log and has not replicated a batch yet. If the follower's
+     * log start offset is inside a batch, that offset moves back to the start of the batch, so it
+     * is not final (R13).
      */
-    private static boolean mayStartLower(ReplicaFetchPartition ask, long logEnd) {
-        return ask.lastFetchedEpoch() < 0 && ask.fetchOffset() < logEnd;
+    private static boolean mayStartLower(ReplicaFetchPartition fetch, long logEndOffset) {
+        return fetch.lastFetchedEpoch() < 0 && fetch.fetchOffset() < logEndOffset;
     }
 
     /**

@@ -98,17 +98,19 @@ public final class LocalRecords implements RecordService {
         this.clock = clock;
     }
 
-    /** Sets what checks the records of topics with {@code schema.validation}. */
+    /** Sets the validator for the records of topics with {@code schema.validation}. */
     public void validateBy(ValueValidation validation) {
         validated = new ValidatedBatches(validation, memory);
     }
 
-    /** Sets what checks the records that clients write to the schema registry's topic. */
+    /** Sets the authorizer for the records that clients write to the schema registry's topic. */
     public void authorizeBy(RegistryWrites writes) {
         registry = writes;
     }
 
-    /** Sets what erases the kept records that a DeleteRecords request covers. */
+    /**
+     * Sets the component that erases records kept for undeletion when DeleteRecords covers them.
+     */
     public void eraseBy(RecordErasure kept) {
         erasure = kept;
     }
@@ -137,32 +139,32 @@ public final class LocalRecords implements RecordService {
             long arrivalMs,
             ProduceOperation operation) {
         PartitionBatches part = command.partitions().get(index);
-        try (WorkMemory room = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
+        try (WorkMemory workMemory = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
             InternalTopics.refuse(part.partition().topic(), "records cannot be written to it");
-            Partition partition = found == null ? hosted(part.partition()) : found;
-            Optional<AppendOutcome.Refused> refusal = partition.writer().refusal();
-            if (refusal.isPresent()) {
-                refuse(refusal.get(), part.partition(), index, operation);
+            Partition partition = found == null ? partitionOrThrow(part.partition()) : found;
+            Optional<AppendOutcome.Refused> rejection = partition.writer().refusal();
+            if (rejection.isPresent()) {
+                reject(rejection.get(), part.partition(), index, operation);
                 return;
             }
-            Optional<BadRecords> bad = check(part, partition, arrivalMs, room);
-            RegistryWrites guard = guardOf(part, command.caller());
+            Optional<BadRecords> bad = check(part, partition, arrivalMs, workMemory);
+            RegistryWrites authorizer = registryAuthorizerFor(part, command.caller());
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
-            } else if (guard == null
+            } else if (authorizer == null
                     && partition.settings().topic().validation() == TopicSettings.Validation.OFF) {
-                ByteBuffer batches = compressed(part.batches(), partition.settings(), room);
+                ByteBuffer batches = compressed(part.batches(), partition.settings(), workMemory);
                 append(command, part.partition(), batches, index, operation, partition, ANY_OFFSET);
             } else {
-                validate(command, part, index, operation, partition, room, guard);
+                validate(command, part, index, operation, partition, workMemory, authorizer);
             }
-        } catch (MlogException refusal) {
-            refuse(refusal, part.partition(), index, operation);
+        } catch (MlogException rejection) {
+            reject(rejection, part.partition(), index, operation);
         }
     }
 
     /** Null unless the registry must authorize the records. */
-    private @Nullable RegistryWrites guardOf(PartitionBatches part, Caller caller) {
+    private @Nullable RegistryWrites registryAuthorizerFor(PartitionBatches part, Caller caller) {
         String topic = part.partition().topic();
         if (!topic.equals(caller.schemasTopic())
                 || part.partition().partition() != 0
@@ -177,15 +179,15 @@ public final class LocalRecords implements RecordService {
         return registry;
     }
 
-    private static void refuse(
-            MlogException refusal,
+    private static void reject(
+            MlogException rejection,
             TopicPartition partition,
             int index,
             ProduceOperation operation) {
-        // Every client sends a batch again after NOT_ENOUGH_REPLICAS, and knows it is not stored.
+        // After NOT_ENOUGH_REPLICAS, every client knows that the batch is not stored, and retries.
         ErrorCode code =
-                WorkMemory.isBusy(refusal) ? ErrorCode.NOT_ENOUGH_REPLICAS : refusal.code();
-        operation.refuse(index, partition, code, refusal.reason());
+                WorkMemory.isBusy(rejection) ? ErrorCode.NOT_ENOUGH_REPLICAS : rejection.code();
+        operation.refuse(index, partition, code, rejection.reason());
     }
 
     private void validate(
@@ -194,17 +196,17 @@ public final class LocalRecords implements RecordService {
             int index,
             ProduceOperation operation,
             Partition partition,
-            Room room,
-            @Nullable RegistryWrites guard) {
-        ValidatedBatches gate = validated;
-        if (gate == null) {
+            Room workMemory,
+            @Nullable RegistryWrites authorizer) {
+        ValidatedBatches validator = validated;
+        if (validator == null) {
             throw new MlogException(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "the schema registry has not started yet; retry");
         }
         TopicPartition name = part.partition();
-        // A batch that waits must not keep the request's other batches.
-        ProduceCommand terms =
+        // A waiting batch must not keep the request's other batches in memory.
+        ProduceCommand withoutBatches =
                 new ProduceCommand(
                         command.acks(),
                         command.timeoutMs(),
@@ -218,11 +220,11 @@ public final class LocalRecords implements RecordService {
         ValidatedBatches.Next next =
                 new ValidatedBatches.Next() {
                     @Override
-                    public void valid(ByteBuffer batches, Room work) {
+                    public void valid(ByteBuffer batches, Room workMemory) {
                         append(
-                                terms,
+                                withoutBatches,
                                 name,
-                                compressed(batches, partition.settings(), work),
+                                compressed(batches, partition.settings(), workMemory),
                                 index,
                                 operation,
                                 partition,
@@ -237,52 +239,55 @@ public final class LocalRecords implements RecordService {
                     @Override
                     public void failed(MlogException failure) {
                         partition.writer().missed(header);
-                        refuse(failure, name, index, operation);
+                        reject(failure, name, index, operation);
                     }
                 };
-        if (guard == null) {
-            gate.validate(
-                    terms.caller().principal(),
+        if (authorizer == null) {
+            validator.validate(
+                    withoutBatches.caller().principal(),
                     name,
                     partition.settings().topic().validation() == TopicSettings.Validation.FULL,
                     part.batches(),
-                    room,
+                    workMemory,
                     next);
         } else {
-            gate.check(
-                    terms.caller().principal(),
+            validator.check(
+                    withoutBatches.caller().principal(),
                     name,
                     part.batches(),
                     copy ->
-                            guard.authorize(terms.caller(), copy, partition.log()::logEndOffset)
+                            authorizer.authorize(withoutBatches.caller(), copy, partition.log()::logEndOffset)
                                     .thenAccept(endOffset::set),
                     next);
         }
     }
 
-    /** While this broker's clock may be slow, timestamps may also be valid by the later time. */
+    /**
+     * Validates the batches and their records. While this broker's clock may be slow, timestamps
+     * are also accepted if they are valid at the later time that may be the true one.
+     */
     private Optional<BadRecords> check(
-            PartitionBatches part, Partition partition, long nowMs, Room room) {
+            PartitionBatches part, Partition partition, long nowMs, Room workMemory) {
         PartitionSettings settings = partition.settings();
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
         boolean keyed = settings.topic().compact();
         Optional<BadRecords> bad =
-                RecordsCheck.produced(part.batches(), limits, keyed, nowMs, room);
+                RecordsCheck.produced(part.batches(), limits, keyed, nowMs, workMemory);
         OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
         return laterMs.isPresent()
-                ? RecordsCheck.produced(part.batches(), limits, keyed, laterMs.getAsLong(), room)
+                ? RecordsCheck.produced(part.batches(), limits, keyed, laterMs.getAsLong(), workMemory)
                 : bad;
     }
 
-    /** As the topic wants them, which may make them too large. */
+    /** Recompresses the batches with the topic's codec, which may make them too large. */
     private static ByteBuffer compressed(
-            ByteBuffer batches, PartitionSettings settings, Room room) {
+            ByteBuffer batches, PartitionSettings settings, Room workMemory) {
         Optional<Codec> codec = settings.codec();
         if (codec.isEmpty()) {
             return batches;
         }
-        ByteBuffer result = Recompression.to(codec.get(), batches, room);
+        ByteBuffer result = Recompression.to(codec.get(), batches, workMemory);
         BatchCheck.sizes(result, settings.limits(Integer.MAX_VALUE));
         return result;
     }
@@ -322,8 +327,8 @@ public final class LocalRecords implements RecordService {
         } else if (endOffset != ANY_OFFSET) {
             AppendOutcome result =
                     partition.writer().appendAt(endOffset, batches, waiting, command.timeoutMs());
-            if (result instanceof AppendOutcome.Refused refused
-                    && refused.error() == ErrorCode.OFFSET_NOT_AVAILABLE) {
+            if (result instanceof AppendOutcome.Refused rejected
+                    && rejected.error() == ErrorCode.OFFSET_NOT_AVAILABLE) {
                 throw new MlogException(
                         ErrorCode.NOT_ENOUGH_REPLICAS,
                         "the schema registry changed while it checked the records; retry");
@@ -356,7 +361,7 @@ public final class LocalRecords implements RecordService {
                             "a batch for "
                                     + name
                                     + " was not verified with its transaction coordinator");
-            case AppendOutcome.Refused refused -> refuse(refused, name, index, operation);
+            case AppendOutcome.Refused rejected -> reject(rejected, name, index, operation);
             case AppendOutcome.Appended appended -> {
                 if (name.topic().equals(caller.schemasTopic())) {
                     caller.changed(
@@ -374,12 +379,12 @@ public final class LocalRecords implements RecordService {
         }
     }
 
-    private static void refuse(
-            AppendOutcome.Refused refusal,
+    private static void reject(
+            AppendOutcome.Refused rejection,
             TopicPartition partition,
             int index,
             ProduceOperation operation) {
-        operation.refuse(index, partition, refusal.error(), refusal.message());
+        operation.refuse(index, partition, rejection.error(), rejection.message());
     }
 
     private static PartitionProduced produced(
@@ -399,16 +404,16 @@ public final class LocalRecords implements RecordService {
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
         FetchOperation operation =
                 new FetchOperation(
-                        partitions, memory, fetchReserve, timer, this::elsewhere, command, done);
+                        partitions, memory, fetchReserve, timer, this::runOnScanThread, command, done);
         operation.start();
         return operation;
     }
 
     /**
-     * Runs the read on {@code scans}, or on the caller's thread when that is full: this slows down
-     * the client that requests more.
+     * Runs the read on {@code scans}. If that executor is full, the read runs on the caller's
+     * thread, which applies backpressure to the client.
      */
-    private void elsewhere(Runnable read) {
+    private void runOnScanThread(Runnable read) {
         try {
             scans.execute(read);
         } catch (RejectedExecutionException full) {
@@ -437,12 +442,12 @@ public final class LocalRecords implements RecordService {
 
     @Override
     public OffsetAndEpoch endOfEpoch(TopicPartition name, int currentLeaderEpoch, int leaderEpoch) {
-        return hosted(name).reader().endOfEpoch(currentLeaderEpoch, leaderEpoch);
+        return partitionOrThrow(name).reader().endOfEpoch(currentLeaderEpoch, leaderEpoch);
     }
 
     @Override
-    public List<SavedProducer> producers(TopicPartition name, int most) {
-        return hosted(name).producers(most);
+    public List<SavedProducer> producers(TopicPartition name, int maxCount) {
+        return partitionOrThrow(name).producers(maxCount);
     }
 
     @Override
@@ -463,8 +468,9 @@ public final class LocalRecords implements RecordService {
     }
 
     /**
-     * While replicas keep what leaves their logs, the metadata must first say that these records
-     * are not to be kept. The last step covers a hold that begins during the deletion.
+     * Deletes records, including those kept for undeletion. While replicas keep the segments that
+     * leave their logs, the metadata must first record that these records must not be kept. The
+     * last step covers the case that replicas begin to keep segments during the deletion.
      */
     private CompletableFuture<Long> erase(Partition partition, long beforeOffset, long timeoutMs) {
         RecordErasure kept = erasure;
@@ -486,7 +492,8 @@ public final class LocalRecords implements RecordService {
     }
 
     /**
-     * The metadata comes first. Otherwise the records would be served from the remote store again.
+     * Deletes from the remote log in the metadata first. Otherwise the records would be served from
+     * the remote store again.
      */
     private CompletableFuture<Long> deleteInBothLogs(
             Partition partition, long beforeOffset, long timeoutMs) {
@@ -535,7 +542,7 @@ public final class LocalRecords implements RecordService {
         return lags;
     }
 
-    private Partition hosted(TopicPartition name) {
+    private Partition partitionOrThrow(TopicPartition name) {
         Partition partition = partitions.find(name);
         if (partition == null) {
             throw partitions.refusal(name);

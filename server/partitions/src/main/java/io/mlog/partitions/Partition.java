@@ -25,16 +25,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica that this broker hosts. It takes the role that the metadata gives to it, {@link
+ * One replica that this broker hosts. It takes the role that the metadata assigns to it, {@link
  * LeaderReplica}, {@link FollowerReplica} or {@link LeaderlessReplica}, and runs the periodic work
  * of that role. Records are written through {@link #writer} and read through {@link #reader}.
  *
- * <p>All mutable state is in {@link ReplicaState} or in the role, and guarded by one lock, which is
- * held for an append to the page cache at most: never while waiting for fsync, network or another
- * partition. Replies and wake-ups are deferred until it is released. Readers take no lock.
+ * <p>All mutable state is in {@link ReplicaState} or in the role, and is guarded by one lock. The
+ * longest operation under that lock is an append to the page cache. The lock is never held while
+ * waiting for an fsync, the network or another partition. Responses and wake-ups are deferred until
+ * the lock is released. Readers take no lock.
  *
- * <p>Invariants: log start ≤ high watermark ≤ log end. The metadata decides which replica leads,
- * never this class.
+ * <p>Invariants: log start offset ≤ high watermark ≤ log end offset. The metadata decides which
+ * replica leads, never this class.
  */
 public final class Partition implements FetchTarget, Prefetchable {
     private static final int TRANSACTIONS_SHOWN = 10;
@@ -45,10 +46,10 @@ public final class Partition implements FetchTarget, Prefetchable {
     private final PartitionMaintenance maintenance;
 
     /**
-     * Takes over a recovered log, with the producer states that its recovery has rebuilt. It does
-     * nothing before {@link #apply} gives it a role.
+     * Takes over a recovered log, with the producer states that the recovery has rebuilt. The
+     * partition does nothing until {@link #apply} gives it a role.
      *
-     * @param storedHighWatermark the last recorded one; the log end if that is lower
+     * @param storedHighWatermark the checkpointed high watermark; capped at the log end offset
      */
     public Partition(
             TopicPartition name,
@@ -123,7 +124,7 @@ public final class Partition implements FetchTarget, Prefetchable {
         return new LinkedLog(replica);
     }
 
-    /** Upkeep of the log: for the flusher, retention and compaction. */
+    /** Maintenance of the log: flushing, retention and compaction. */
     public PartitionMaintenance maintenance() {
         return maintenance;
     }
@@ -148,8 +149,8 @@ public final class Partition implements FetchTarget, Prefetchable {
     }
 
     /**
-     * Takes the role that the metadata gives to this replica; an image older than the last one
-     * changes nothing. Waits for a truncation of the log in progress. Called by one thread.
+     * Takes the role that the metadata assigns to this replica. Metadata older than the last
+     * applied is ignored. Waits for a truncation in progress. Called by one thread.
      */
     public void apply(PartitionView view) {
         replica.locked(() -> {
@@ -162,16 +163,16 @@ public final class Partition implements FetchTarget, Prefetchable {
                 return;
             }
             if (replica.stopped() == null) {
-                take(before, view);
+                applyRole(before, view);
             } else if (before instanceof LeaderReplica leader) {
-                takeOffline(leader, view);
+                applyWhileOffline(leader, view);
             }
         });
         tickRequest().run();
     }
 
     /** A leader whose log went offline waits for a new leader. */
-    private void takeOffline(LeaderReplica leader, PartitionView view) {
+    private void applyWhileOffline(LeaderReplica leader, PartitionView view) {
         if (!leads(view)) {
             replica.become(new LeaderlessReplica(view.leaderEpoch(), view.partitionEpoch()));
         } else if (view.leaderEpoch() == leader.leaderEpoch()) {
@@ -179,12 +180,12 @@ public final class Partition implements FetchTarget, Prefetchable {
         }
     }
 
-    private void take(Role before, PartitionView view) {
+    private void applyRole(Role before, PartitionView view) {
         replica.allInSync(view.isr().size() == view.replicas().size());
         replica.countedOn(view.countsOn(replica.context().self().brokerId()));
         replica.link(view.link());
-        // No leader here has admitted a source's producers, so the budget must be able to shed
-        // them.
+        // No leader in this cluster has admitted the producers of a link's source, so the memory
+        // budget must be able to evict them.
         replica.producers()
                 .inSync(
                         view.isr().contains(replica.context().self().brokerId())
@@ -245,22 +246,25 @@ public final class Partition implements FetchTarget, Prefetchable {
     // ---- time and disk
 
     /**
-     * Runs the periodic work: a leader checks whether its followers keep up, and hands over when
-     * its log is offline or cannot be repaired. Any thread.
+     * Runs the periodic work: a leader checks whether its followers keep up, and resigns if its log
+     * is offline or cannot be repaired. Any thread.
      *
      * @param controllerSilentMs for how long this broker has had no contact with a controller
      */
     public void tick(long controllerSilentMs) {
         if (replica.role() instanceof LeaderReplica leader && leader.hasFollowers()) {
             replica.locked(() -> {
-                if (replica.role() instanceof LeaderReplica present) {
-                    tick(present, controllerSilentMs);
+                if (replica.role() instanceof LeaderReplica current) {
+                    tick(current, controllerSilentMs);
                 }
             });
         }
     }
 
-    /** The same, and returns whether the partition needs no further tick until it requests one. */
+    /**
+     * Runs {@link #tick(long)}, and returns whether the partition needs no further tick until it
+     * requests one.
+     */
     boolean tick(long controllerSilentMs, Predicate<FetchHeartbeat> alive) {
         tick(controllerSilentMs);
         if (!(replica.role() instanceof LeaderReplica leader) || !leader.hasFollowers()) {
@@ -296,20 +300,20 @@ public final class Partition implements FetchTarget, Prefetchable {
     }
 
     /**
-     * Takes the present state of the broker's disk; called repeatedly. While the disk takes no
-     * writes a leader hands over and a follower does not fetch, as far as the other replicas can do
-     * without this one. Any thread, one at a time; takes no lock before the disk is sound again,
-     * since its holder may be waiting for the disk.
+     * Applies the current state of the broker's disk; called repeatedly. While the disk accepts no
+     * writes, a leader resigns and a follower stops fetching, provided that the other replicas can
+     * continue without this one. Any thread, one at a time. Takes no lock until the disk is healthy
+     * again, because the lock holder may be waiting for the disk.
      *
      * @param proposals receives a leader's proposal
      */
     public void disk(Verdict verdict, IsrProposals proposals) {
-        boolean news = replica.disk() != verdict;
+        boolean changed = replica.disk() != verdict;
         replica.disk(verdict);
         if (verdict != Verdict.SOUND && replica.role() instanceof LeaderReplica leader) {
             leader.resignation(verdict)
-                    .ifPresent(wish -> proposals.propose(name(), topicId(), wish));
-        } else if (news && verdict == Verdict.SOUND) {
+                    .ifPresent(proposal -> proposals.propose(name(), topicId(), proposal));
+        } else if (changed && verdict == Verdict.SOUND) {
             replica.locked(() -> {
                 if (replica.role() instanceof FollowerReplica follower) {
                     follower.fetchable();
@@ -319,14 +323,14 @@ public final class Partition implements FetchTarget, Prefetchable {
     }
 
     /**
-     * Takes what is known about slow disks; called repeatedly while there is one. A leader with a
-     * slow disk resigns if it can. Any thread; takes no lock, like {@link #disk}.
+     * Applies the cluster's current set of slow disks; called repeatedly while any disk is slow. A
+     * leader with a slow disk resigns if it can. Any thread; takes no lock, like {@link #disk}.
      */
     public void slowDisks(SlowDisks disks, IsrProposals proposals) {
         replica.slowDisks(disks);
         tickRequest().run();
         if (replica.role() instanceof LeaderReplica leader) {
-            leader.resignation(disks).ifPresent(wish -> proposals.propose(name(), topicId(), wish));
+            leader.resignation(disks).ifPresent(proposal -> proposals.propose(name(), topicId(), proposal));
         }
     }
 
@@ -339,7 +343,7 @@ public final class Partition implements FetchTarget, Prefetchable {
                 || leader.resignation(Verdict.STALLED).isPresent();
     }
 
-    /** Ends serving: all waiting requests are answered with {@code message}. Idempotent. */
+    /** Stops serving, and fails all waiting requests with {@code message}. Idempotent. */
     public void stop(ErrorCode error, String message) {
         replica.locked(() -> replica.stop(error, message));
     }
@@ -367,9 +371,9 @@ public final class Partition implements FetchTarget, Prefetchable {
     }
 
     @Override
-    public void received(FetchPosition asked, ReplicaData data) {
+    public void received(FetchPosition requested, ReplicaData data) {
         if (replica.role() instanceof FollowerReplica follower) {
-            follower.received(asked, data);
+            follower.received(requested, data);
         }
     }
 
@@ -407,8 +411,8 @@ public final class Partition implements FetchTarget, Prefetchable {
     }
 
     /**
-     * The offset behind the markers and aborted batches at {@code offset}. Any thread; blocks on
-     * the disk.
+     * The first offset after the transaction markers and aborted batches at {@code offset}. Any
+     * thread; blocks on the disk.
      */
     public long skipHidden(long offset) throws IOException {
         return tiered().isOnlyRemote(offset) ? offset : HiddenBatches.skip(replica, offset);
@@ -419,7 +423,7 @@ public final class Partition implements FetchTarget, Prefetchable {
         return replica.traffic();
     }
 
-    /** The configuration in force. Any thread. */
+    /** The current configuration. Any thread. */
     public PartitionSettings settings() {
         return replica.settings();
     }
@@ -444,14 +448,14 @@ public final class Partition implements FetchTarget, Prefetchable {
         return replica.role().leaderEpoch();
     }
 
-    /** The latest idempotent producers of this partition, at most {@code most}. Any thread. */
-    List<SavedProducer> producers(int most) {
+    /** The latest idempotent producers of this partition, at most {@code maxCount}. Any thread. */
+    List<SavedProducer> producers(int maxCount) {
         replica.lock();
         try {
             if (replica.isCutting()) {
                 throw new MlogException(ErrorCode.NOT_LEADER, replica.notLeading());
             }
-            return replica.producers().list(most, replica.nowMs());
+            return replica.producers().list(maxCount, replica.nowMs());
         } finally {
             replica.unlock();
         }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * not while it flushes or compacts, which waits for the disk.
  */
 public final class PartitionMaintenance implements FlushTarget {
-    /** Time between a flush that failed for lack of space and the next try. */
-    private static final long FLUSH_AGAIN_MS = 1000;
+    /** The delay before a flush that failed for lack of disk space is retried. */
+    private static final long FLUSH_RETRY_MS = 1000;
 
     private final FlushTicket ticket = new FlushTicket();
     private final ReplicaState replica;
@@ -49,7 +49,7 @@ public final class PartitionMaintenance implements FlushTarget {
         return replica.prefetch();
     }
 
-    /** Forces the log's segments to disk, then continues the requests that wait for that. */
+    /** Fsyncs the log's segments, then continues the requests that wait for the flush. */
     @Override
     public long flush() {
         if (replica.stopped() != null) {
@@ -67,7 +67,10 @@ public final class PartitionMaintenance implements FlushTarget {
         return Math.max(0, now - before);
     }
 
-    /** No request waits for a topic with {@code flush=os}, so it is not written twice. */
+    /**
+     * No request waits for the flush of a topic with {@code flush=os}, so its records are not also
+     * written to the journal.
+     */
     @Override
     public boolean usesJournal() {
         return replica.stopped() == null && replica.flushesBeforeItCounts();
@@ -110,17 +113,17 @@ public final class PartitionMaintenance implements FlushTarget {
         }
     }
 
-    /** A full disk is temporary; a log that is offline stays so. */
+    /** Retries after a temporary failure such as a full disk. An offline log stays offline. */
     private void failed(MlogException failure) {
         if (replica.log().offlineReason().isPresent()) {
             replica.locked(() -> replica.goneOffline(failure));
         } else {
-            replica.context().timer().after(FLUSH_AGAIN_MS, replica::flushSoon);
+            replica.context().timer().after(FLUSH_RETRY_MS, replica::flushSoon);
         }
     }
 
     /**
-     * Whether the log may be changed: not after the end of serving, and not while a follower
+     * Whether the log may be changed: not after the replica has stopped, and not while a follower
      * truncates it. Called with the lock held.
      */
     boolean mayChangeLog() {
@@ -138,7 +141,8 @@ public final class PartitionMaintenance implements FlushTarget {
 
     /**
      * As {@link #clean()}, but a leader with followers applies the topic's retention only if {@code
-     * followersReady} returns true. That is asked after the limits were read, so it covers them.
+     * followersReady} returns true. That supplier is called after the retention limits were read,
+     * so its result applies to those limits.
      */
     public int clean(BooleanSupplier followersReady) {
         int[] dropped = {0};
@@ -157,10 +161,10 @@ public final class PartitionMaintenance implements FlushTarget {
                                         replica.context().timer().nowMs());
                 dropped[0] += localRetention.apply(deletionMs);
                 needsBase[0] = replica.tiered().needsProducerBase();
-                now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
+                now.compaction().ifPresent(config -> closeOldSegment(config, nowMs));
             }
         });
-        if (now.compaction().filter(how -> how.maxLagMs() < Long.MAX_VALUE).isPresent()
+        if (now.compaction().filter(config -> config.maxLagMs() < Long.MAX_VALUE).isPresent()
                 && replica.log().compactionAwaitsFlush()) {
             flush(); // A quiet partition has no append that would cause this flush.
         }
@@ -179,8 +183,9 @@ public final class PartitionMaintenance implements FlushTarget {
     }
 
     /**
-     * A linked log keeps what its source keeps, and may be the only copy if the source is lost. Old
-     * segments are still closed, so that the source's log start offset can drop them.
+     * The retention limits for the whole log. A linked log keeps what its source keeps, because it
+     * may have the only remaining records if the source is lost. Old segments are still rolled, so
+     * that they can be dropped when the source's log start offset advances.
      */
     private RetentionLimits totalRetention(
             PartitionSettings settings, BooleanSupplier followersReady) {
@@ -189,7 +194,8 @@ public final class PartitionMaintenance implements FlushTarget {
                         && leader.hasFollowers()
                         && !followersReady.getAsBoolean();
         long highWatermark = replica.highWatermark().value();
-        // Other replicas follow the leader's log start offset, so that a wrong clock costs no copy.
+        // Only the leader deletes by time, and the other replicas follow its log start offset. A
+        // follower with a wrong clock therefore loses no records.
         return new RetentionLimits(
                 replica.leads() ? settings.retentionMs() : -1,
                 settings.retentionBytes(),
@@ -232,7 +238,10 @@ public final class PartitionMaintenance implements FlushTarget {
         }
     }
 
-    /** Without that state, a restart would forget the producers whose batches are only remote. */
+    /**
+     * Saves the producer state, then applies local retention. Without that state, a restart would
+     * forget the producers whose batches are only in the remote store.
+     */
     private int deleteAfterSavingProducers(long deletionMs) {
         try {
             replica.log().producerBase().advance(replica.readableEnd());
@@ -270,19 +279,19 @@ public final class PartitionMaintenance implements FlushTarget {
     }
 
     /** Only closed segments are compacted. */
-    private void closeOldSegment(CompactionConfig how, long nowMs) {
-        if (how.maxLagMs() < Long.MAX_VALUE) {
-            replica.log().rollIfOlder(nowMs, how.maxLagMs(), replica.highWatermark().value());
+    private void closeOldSegment(CompactionConfig config, long nowMs) {
+        if (config.maxLagMs() < Long.MAX_VALUE) {
+            replica.log().rollIfOlder(nowMs, config.maxLagMs(), replica.highWatermark().value());
         }
     }
 
     /** How much there is to compact; nothing unless the topic is compacted. Takes no lock. */
     public CompactionBacklog dirtiness() {
-        Optional<CompactionConfig> how = replica.settings().compaction();
-        return how.isEmpty() || replica.stopped() != null
+        Optional<CompactionConfig> config = replica.settings().compaction();
+        return config.isEmpty() || replica.stopped() != null
                 ? CompactionBacklog.NONE
                 : replica.log()
-                        .dirtiness(how.get(), deletionMs(), replica.tiered().compactableEnd());
+                        .dirtiness(config.get(), deletionMs(), replica.tiered().compactableEnd());
     }
 
     /** Whether a compaction is due, and the disk has space for it. Takes no lock. */
@@ -301,14 +310,14 @@ public final class PartitionMaintenance implements FlushTarget {
         long nowMs = replica.nowMs();
         long deletionMs = replica.context().deletionClock().limit(nowMs);
         long lagMs = replica.context().deletionClock().stampMs(nowMs) - deletionMs;
-        Optional<CompactionConfig> how =
-                replica.settings().compaction().map(config -> delayed(config, lagMs));
+        Optional<CompactionConfig> config =
+                replica.settings().compaction().map(topicConfig -> delayed(topicConfig, lagMs));
         replica.lock();
         try {
-            return how.isPresent() && mayChangeLog()
+            return config.isPresent() && mayChangeLog()
                     ? replica.log()
                             .compaction(
-                                    how.get()
+                                    config.get()
                                             .keepingTombstonesFrom(
                                                     knowsLink()
                                                             ? replica.link().rollbackOffset()
@@ -323,9 +332,10 @@ public final class PartitionMaintenance implements FlushTarget {
     }
 
     /**
-     * A compaction counts new delete horizons from the time for deletions. If that time lags, or
-     * the clock may be slow, they must lie later by as much, or the tombstones would expire as soon
-     * as it catches up.
+     * Extends the tombstones' retention by {@code lagMs}. A compaction computes new delete horizons
+     * from {@link #deletionMs}. If that time lags, or the clock may be slow, the horizons must be
+     * later by the same amount. Otherwise the tombstones would expire as soon as that time catches
+     * up.
      */
     private static CompactionConfig delayed(CompactionConfig config, long lagMs) {
         return new CompactionConfig(
@@ -336,7 +346,7 @@ public final class PartitionMaintenance implements FlushTarget {
                 config.tombstonesNeededFrom());
     }
 
-    /** The problem of a log that is served all the same; empty when there is none. */
+    /** The problem of a log that is still being served; empty if there is none. */
     String problem() {
         String corrupt = replica.repair().problem();
         if (corrupt.isEmpty()) {
@@ -353,7 +363,7 @@ public final class PartitionMaintenance implements FlushTarget {
                 ? ""
                 : replica.log()
                         .uncleanable()
-                        .map(damage -> "compaction has stopped: " + damage)
+                        .map(corruption -> "compaction has stopped: " + corruption)
                         .orElse("");
     }
 }

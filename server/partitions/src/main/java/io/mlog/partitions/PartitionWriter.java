@@ -44,19 +44,20 @@ public final class PartitionWriter implements CoordinatorLog {
     }
 
     /**
-     * Why appends are refused here, empty while they are accepted: saves the work on a request that
-     * would be refused anyway. Takes no lock.
+     * The error for appends to this replica; empty while appends are accepted. Lets the caller skip
+     * the work for a request that would be rejected anyway. Takes no lock.
      */
     Optional<AppendOutcome.Refused> refusal() {
         return replica.leads() ? Optional.empty() : Optional.of(replica.refusal());
     }
 
     /**
-     * Appends batches that {@link io.mlog.records.BatchCheck} has passed, assigning their offsets
-     * in place. Also requests a flush when the records count only on disk.
+     * Appends batches that have passed {@link io.mlog.records.BatchCheck}, and writes their offsets
+     * into the buffer. Also requests a flush if the records must be on disk to be committed.
      *
-     * @param whenCommitted called when the records are committed, null when no caller waits; not
-     *     called when the outcome is a refusal or says that they are committed already
+     * @param whenCommitted called when the records are committed; null if no caller waits. Not
+     *     called if the append is rejected, or if the outcome reports the records as already
+     *     committed.
      * @param timeoutMs how long {@code whenCommitted} waits
      */
     AppendOutcome append(
@@ -99,7 +100,9 @@ public final class PartitionWriter implements CoordinatorLog {
         return outcome;
     }
 
-    /** The offset that {@link #deleteBefore} would take for {@code offset}; throws as it does. */
+    /**
+     * The offset that {@link #deleteBefore} would use for {@code offset}. Throws the same errors.
+     */
     long deletable(long offset) {
         replica.lock();
         try {
@@ -111,7 +114,8 @@ public final class PartitionWriter implements CoordinatorLog {
 
     /**
      * Raises the log start offset to {@code offset}, at most to the high watermark (-1: to the high
-     * watermark). Completes with the new one when it is durable on all in-sync replicas.
+     * watermark). Completes with the new log start offset when it is durable on all in-sync
+     * replicas.
      *
      * @throws MlogException when nothing was deleted
      */
@@ -185,13 +189,16 @@ public final class PartitionWriter implements CoordinatorLog {
 
     // ---- for transactions
 
-    /** Asks the transaction's coordinator, and confirms the guard when it has this partition. */
+    /**
+     * Verifies with the transaction coordinator that this partition is in the transaction, or adds
+     * it. Confirms the guard on success.
+     */
     CompletableFuture<Void> confirm(
             TransactionGuards.Guard guard,
             ProduceCommand.InTransaction transaction,
             long producerId,
             short epoch) {
-        Enlistment question =
+        Enlistment enlistment =
                 new Enlistment(
                         transaction.transactionalId(),
                         producerId,
@@ -200,12 +207,12 @@ public final class PartitionWriter implements CoordinatorLog {
                         transaction.adds());
         return replica.context()
                 .enlister()
-                .enlist(question, guard.coordinatorEpoch())
+                .enlist(enlistment, guard.coordinatorEpoch())
                 .whenComplete((enlisted, failure) -> {
                     if (failure == null) {
                         guard.confirm();
-                    } else if (MlogException.causeOf(failure) instanceof MlogException refusal) {
-                        replica.countRefusal(refusal.code(), refusal.reason());
+                    } else if (MlogException.causeOf(failure) instanceof MlogException rejection) {
+                        replica.countRefusal(rejection.code(), rejection.reason());
                     }
                 });
     }
@@ -213,20 +220,20 @@ public final class PartitionWriter implements CoordinatorLog {
     @Override
     public CompletableFuture<Void> enlist(
             ProduceCommand.InTransaction transaction, long producerId, short epoch) {
-        AppendOutcome objection;
+        AppendOutcome outcome;
         replica.lock();
         try {
-            objection =
+            outcome =
                     replica.stopped() == null && replica.role() instanceof LeaderReplica leader
                             ? leader.admission().checkOffsets(producerId, epoch)
                             : replica.refusal();
         } finally {
             replica.unlock();
         }
-        if (objection instanceof AppendOutcome.Refused(ErrorCode error, String message)) {
+        if (outcome instanceof AppendOutcome.Refused(ErrorCode error, String message)) {
             return CompletableFuture.failedFuture(new MlogException(error, message));
         }
-        return objection instanceof AppendOutcome.Unconfirmed(TransactionGuards.Guard guard)
+        return outcome instanceof AppendOutcome.Unconfirmed(TransactionGuards.Guard guard)
                 ? confirm(guard, transaction, producerId, epoch)
                 : CompletableFuture.completedFuture(null);
     }
@@ -284,7 +291,7 @@ public final class PartitionWriter implements CoordinatorLog {
                                         Origin.ofMarker(raisesEpoch),
                                         Principals.ANONYMOUS,
                                         now)
-                                : ledAnew(leader, epoch));
+                                : wrongLeaderEpoch(leader, epoch));
         return switch (outcome) {
             case AppendOutcome.Appended appended -> appended.lastOffset() + 1;
             case AppendOutcome.Refused(ErrorCode error, String message) ->
@@ -297,11 +304,11 @@ public final class PartitionWriter implements CoordinatorLog {
         };
     }
 
-    private AppendOutcome.Refused ledAnew(LeaderReplica leader, int asked) {
+    private AppendOutcome.Refused wrongLeaderEpoch(LeaderReplica leader, int requestedEpoch) {
         return new AppendOutcome.Refused(
                 ErrorCode.NOT_LEADER,
                 "this broker leads %s in leader epoch %d, not %d"
-                        .formatted(replica.name(), leader.leaderEpoch(), asked));
+                        .formatted(replica.name(), leader.leaderEpoch(), requestedEpoch));
     }
 
     @Override

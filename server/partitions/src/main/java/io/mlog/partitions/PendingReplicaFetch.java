@@ -12,44 +12,46 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's fetch of one partition, from its arrival to its answer. Owned by the serial executor
- * of its session; other threads call only {@link #advanced}.
+ * A follower's fetch of one partition, from its arrival to its response. Owned by the serial
+ * executor of its session; other threads call only {@link #advanced}.
  */
 final class PendingReplicaFetch implements AdvanceListener {
-    /** In place of a high watermark: the follower gets the next one soon in any case. */
-    private static final long WHATEVER = Long.MAX_VALUE;
+    /**
+     * Passed as the sent high watermark, so that a new one does not wake the fetch. The follower
+     * gets the next high watermark soon in any case.
+     */
+    private static final long IGNORE_HIGH_WATERMARK = Long.MAX_VALUE;
 
-    private final ReplicaFetchPartition ask;
-    private final Consumer<PendingReplicaFetch> woken;
+    private final ReplicaFetchPartition request;
+    private final Consumer<PendingReplicaFetch> onWakeUp;
     private @Nullable FetchSource partition;
 
-    /** The answer, if it is known without a read. */
-    private @Nullable Found known;
+    /** The result, if it is known without a read. */
+    private @Nullable Found knownResult;
 
-    private long toldHighWatermark;
+    private long sentHighWatermark;
     private boolean ready;
 
-    /** Null from the moment when the partition has something new. */
+    /** Null once the partition has changed. */
     private @Nullable IdleFetch idle;
 
     /**
-     * A fetch that the partition does not know yet.
+     * Creates a fetch that has not been reported to the partition yet.
      *
-     * @param toldHighWatermark the last one sent to the follower, -1 when there was none
-     * @param woken called, on any thread and with no lock held, when the partition has something
-     *     new
+     * @param sentHighWatermark the last high watermark sent to the follower; -1 if there was none
+     * @param onWakeUp called, on any thread and with no lock held, when the partition has changed
      */
     PendingReplicaFetch(
-            ReplicaFetchPartition ask,
-            long toldHighWatermark,
-            Consumer<PendingReplicaFetch> woken) {
-        this.ask = ask;
-        this.toldHighWatermark = toldHighWatermark;
-        this.woken = woken;
+            ReplicaFetchPartition request,
+            long sentHighWatermark,
+            Consumer<PendingReplicaFetch> onWakeUp) {
+        this.request = request;
+        this.sentHighWatermark = sentHighWatermark;
+        this.onWakeUp = onWakeUp;
     }
 
     TopicIdPartition id() {
-        return ask.partition();
+        return request.partition();
     }
 
     /**
@@ -60,16 +62,16 @@ final class PendingReplicaFetch implements AdvanceListener {
     void acknowledge(@Nullable FetchSource hosted, ReplicaIdentity follower) {
         partition = hosted;
         if (hosted == null) {
-            known = Found.refused(id(), ErrorCode.UNKNOWN_TOPIC_ID);
+            knownResult = Found.refused(id(), ErrorCode.UNKNOWN_TOPIC_ID);
             return;
         }
-        PartitionFetched refusal = hosted.acknowledge(follower, ask);
-        known = refusal == null ? null : Found.of(id(), refusal);
+        PartitionFetched immediateResult = hosted.acknowledge(follower, request);
+        knownResult = immediateResult == null ? null : Found.of(id(), immediateResult);
     }
 
     /** Makes the next renewals cheap if the fetch, which was just acknowledged, only waits. */
     void tryToIdle(ReplicaIdentity follower, FetchHeartbeat heartbeat) {
-        if (partition != null && known == null && !ready) {
+        if (partition != null && knownResult == null && !ready) {
             idle = partition.idleFetch(follower, heartbeat);
         }
     }
@@ -87,29 +89,29 @@ final class PendingReplicaFetch implements AdvanceListener {
         }
     }
 
-    /** Whether the answer is known without reading. */
+    /** Whether the result is known without a read. */
     boolean isKnown() {
-        return known != null;
+        return knownResult != null;
     }
 
-    /** Whether the follower knows newer metadata than this broker has acted on. */
+    /** Whether the follower has newer metadata than this broker has applied. */
     boolean isEarly() {
-        return known != null
-                && (known.error() == ErrorCode.UNKNOWN_TOPIC_ID
-                        || known.error() == ErrorCode.UNKNOWN_LEADER_EPOCH);
+        return knownResult != null
+                && (knownResult.error() == ErrorCode.UNKNOWN_TOPIC_ID
+                        || knownResult.error() == ErrorCode.UNKNOWN_LEADER_EPOCH);
     }
 
     /** Reads the available records; the caller owns the slice. */
     Found read(int maxRecords, int maxBytes, boolean atLeastOneBatch) {
-        Found answer = known;
+        Found result = knownResult;
         FetchSource hosted = partition;
-        if (answer != null || hosted == null) {
-            return answer == null ? Found.refused(id(), ErrorCode.UNKNOWN_TOPIC_ID) : answer;
+        if (result != null || hosted == null) {
+            return result == null ? Found.refused(id(), ErrorCode.UNKNOWN_TOPIC_ID) : result;
         }
         return Found.of(
                 id(),
                 hosted.readForReplica(
-                        ask, maxRecords, Math.min(maxBytes, ask.maxBytes()), atLeastOneBatch));
+                        request, maxRecords, Math.min(maxBytes, request.maxBytes()), atLeastOneBatch));
     }
 
     /** Whether the leader's log starts after the offset that the follower has reported. */
@@ -118,38 +120,38 @@ final class PendingReplicaFetch implements AdvanceListener {
     }
 
     private long logStartOffset() {
-        return Math.max(0, ask.logStartOffset());
+        return Math.max(0, request.logStartOffset());
     }
 
     /** Whether the high watermark is higher than the last one sent to the follower. */
     boolean isNews(Found found) {
-        return found.highWatermark() > toldHighWatermark;
+        return found.highWatermark() > sentHighWatermark;
     }
 
     /**
-     * Notes that this answer is sent to the follower; returns the high watermark that the follower
-     * then knows.
+     * Records that this result is sent to the follower. Returns the high watermark that the
+     * follower then knows.
      */
     long told(Found found) {
-        toldHighWatermark = Math.max(toldHighWatermark, found.highWatermark());
-        return toldHighWatermark;
+        sentHighWatermark = Math.max(sentHighWatermark, found.highWatermark());
+        return sentHighWatermark;
     }
 
     /**
-     * Waits for records, for the end of the leadership and, unless it is sent soon anyway, for a
-     * new high watermark.
+     * Registers the fetch to be woken by new records, by the end of the leadership and, unless an
+     * update is already pending, by a new high watermark.
      *
-     * @return false when one of these has already happened
+     * @return false if one of these has already happened
      */
-    boolean watch(boolean newsAreDue) {
+    boolean watch(boolean highWatermarkUpdatePending) {
         FetchSource hosted = partition;
         return hosted != null
                 && hosted.watchForReplica(
                         this,
-                        ask.leaderEpoch(),
+                        request.leaderEpoch(),
                         logStartOffset(),
-                        ask.fetchOffset(),
-                        newsAreDue ? WHATEVER : toldHighWatermark);
+                        request.fetchOffset(),
+                        highWatermarkUpdatePending ? IGNORE_HIGH_WATERMARK : sentHighWatermark);
     }
 
     void unwatch() {
@@ -160,10 +162,10 @@ final class PendingReplicaFetch implements AdvanceListener {
 
     @Override
     public void advanced() {
-        woken.accept(this);
+        onWakeUp.accept(this);
     }
 
-    /** Marks the fetch as to be read; false when it was marked already. */
+    /** Marks the fetch as ready to be read. Returns false if it was already marked. */
     boolean becomesReady() {
         boolean first = !ready;
         ready = true;

@@ -10,25 +10,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One produce request over several partitions: answers once the outcome for every partition is
- * known. Each slot is written by one thread; the counter orders those writes before the answer.
+ * One produce request over several partitions. It responds once the outcome for every partition is
+ * known. Each slot is written by one thread, and the counter orders those writes before the
+ * response.
  */
 final class ProduceOperation {
     private final @Nullable PartitionProduced[] slots;
-    private final AtomicInteger unsettled;
+    private final AtomicInteger remaining;
     private final Consumer<List<PartitionProduced>> done;
 
     ProduceOperation(int partitions, Consumer<List<PartitionProduced>> done) {
         this.slots = new @Nullable PartitionProduced[partitions];
-        this.unsettled = new AtomicInteger(partitions);
+        this.remaining = new AtomicInteger(partitions);
         this.done = done;
     }
 
-    /** Sets the final outcome of the part at {@code index}. */
+    /** Sets the final outcome of the partition at {@code index}. */
     void settle(int index, PartitionProduced outcome) {
         slots[index] = outcome;
-        if (unsettled.decrementAndGet() == 0) {
-            done.accept(answer());
+        if (remaining.decrementAndGet() == 0) {
+            done.accept(results());
         }
     }
 
@@ -37,13 +38,14 @@ final class ProduceOperation {
     }
 
     @SuppressWarnings("NullAway") // every slot is set by now
-    private List<PartitionProduced> answer() {
+    private List<PartitionProduced> results() {
         return Arrays.asList(slots);
     }
 
     /**
-     * The part at {@code index} while it waits for its commit. Another thread may report the commit
-     * before the appending thread has passed the answer: the later of the two settles the part.
+     * The partition at {@code index} while it waits for its commit. Another thread may report the
+     * commit before the appending thread has supplied the result. The later of the two calls
+     * completes the partition.
      */
     final class Uncommitted implements CommitWaiter {
         private final int index;
@@ -56,26 +58,26 @@ final class ProduceOperation {
             this.partition = partition;
         }
 
-        /** Takes the answer to send once the records are committed. */
-        void appended(PartitionProduced answer) {
+        /** Sets the result to return once the records are committed. */
+        void appended(PartitionProduced result) {
             synchronized (this) {
-                outcome = answer;
+                outcome = result;
                 if (!committed) {
                     return;
                 }
             }
-            settle(index, answer);
+            settle(index, result);
         }
 
         @Override
         public void committed() {
-            PartitionProduced answer;
+            PartitionProduced result;
             synchronized (this) {
                 committed = true;
-                answer = outcome;
+                result = outcome;
             }
-            if (answer != null) {
-                settle(index, answer);
+            if (result != null) {
+                settle(index, result);
             }
         }
 

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The produce requests that wait for a leader's high watermark, and the timer for their timeouts. A
  * second instance holds the DeleteRecords requests, which wait for the low watermark in the same
- * way. They are answered after the partition's lock is released. Guarded by that lock.
+ * way. Requests are completed after the partition's lock is released. Guarded by that lock.
  */
 final class ProduceWaiters {
-    /** Most waiting requests for one partition. */
+    /** The maximum number of waiting requests for one partition. */
     static final int LIMIT = 100_000;
 
     private final WaitingProduces<CommitWaiter> waiting = new WaitingProduces<>(LIMIT);
@@ -44,25 +44,25 @@ final class ProduceWaiters {
         }
     }
 
-    /** Answers the requests whose records are all below {@code highWatermark}. */
+    /** Completes the requests whose records are all below {@code highWatermark}. */
     void release(long highWatermark) {
         for (CommitWaiter committed : waiting.release(highWatermark)) {
             replica.defer(committed::committed);
         }
     }
 
-    /** Refuses the requests that have timed out, and counts each refusal. */
+    /** Fails the requests that have timed out, and counts each error. */
     void expire(ErrorCode error, String message) {
         expiryMs = Long.MAX_VALUE;
-        for (CommitWaiter late : waiting.expire(timer.nowMs())) {
+        for (CommitWaiter expired : waiting.expire(timer.nowMs())) {
             replica.countRefusal(error, message);
-            replica.defer(() -> late.failed(error, message));
+            replica.defer(() -> expired.failed(error, message));
         }
         waiting.nextDeadlineMs().ifPresent(this::scheduleExpiry);
     }
 
     /**
-     * Refuses all requests and stops the timer, which would otherwise run when this broker no
+     * Fails all requests and cancels the timer, which would otherwise fire when this broker no
      * longer leads.
      */
     void refuse(ErrorCode error, String message) {

@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the batches with a producer id that a leader is given, and owns the guards of that
- * leadership. A repetition is recognized first and an old epoch refused next, since clients take
- * the other refusals for final. Guarded by the partition's lock.
+ * Validates the batches with a producer ID that a leader receives, and owns the transaction guards
+ * of that leadership. Duplicates are detected first and an old producer epoch is rejected next,
+ * because clients treat the other errors as final. Guarded by the partition's lock.
  */
 final class ProducerAdmission {
     private final ReplicaState replica;
@@ -32,8 +32,9 @@ final class ProducerAdmission {
     }
 
     /**
-     * The outcome for any batch that a cluster link keeps out of the log; null if none does (R15).
-     * The error is retriable, so a producer that has moved early waits for the promotion.
+     * The outcome for a batch that must not be appended because a cluster link makes the partition
+     * read-only (R15); null if the batch may be appended. The error is retriable, so a producer
+     * that has switched to this cluster early waits for the promotion.
      */
     @Nullable AppendOutcome checkLink(ByteBuffer batch, int at, long nowMs) {
         String readOnly = replica.readOnly();
@@ -65,7 +66,7 @@ final class ProducerAdmission {
         return new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, readOnly);
     }
 
-    /** The outcome for a batch that is not to be appended; null when it is. */
+    /** The outcome for a batch that must not be appended; null if the batch may be appended. */
     @Nullable AppendOutcome check(
             ByteBuffer batch, int at, Origin origin, String principal, long nowMs) {
         if (BatchHeader.control(batch, at)) {
@@ -84,14 +85,14 @@ final class ProducerAdmission {
                             .formatted(replica.name()));
         }
         int sequence = BatchHeader.baseSequence(batch, at);
-        SequenceOutcome judged =
+        SequenceOutcome sequenceOutcome =
                 producers.check(
                         producerId, epoch, sequence, BatchHeader.recordCount(batch, at), nowMs);
         Undeletion undeletion = replica.undeletion();
         if (undeletion != null) {
-            judged = undeletion.review(replica, lateStarts, batch, at, judged);
+            sequenceOutcome = undeletion.review(replica, lateStarts, batch, at, sequenceOutcome);
         }
-        AppendOutcome known = outcome(SharedProducerIds.review(replica, batch, at, judged));
+        AppendOutcome known = outcome(SharedProducerIds.review(replica, batch, at, sequenceOutcome));
         if (known != null) {
             return known;
         }
@@ -100,7 +101,9 @@ final class ProducerAdmission {
                 : checkOutsideTransaction(producerId, epoch, sequence, principal, nowMs);
     }
 
-    /** The same for offsets that the group coordinator is about to write in a transaction. */
+    /**
+     * As {@link #check}, for offsets that the group coordinator is about to write in a transaction.
+     */
     @Nullable AppendOutcome checkOffsets(long producerId, short epoch) {
         AppendOutcome fenced = outcome(producers.checkEpoch(producerId, epoch));
         return fenced != null
@@ -128,12 +131,12 @@ final class ProducerAdmission {
         TransactionGuards.Guard guard =
                 guards.of(producerId, epoch, sequence, producers.coordinatorEpoch(producerId));
         limitStarts();
-        AppendOutcome full =
+        AppendOutcome outOfMemory =
                 producers.knows(producerId, nowMs)
                         ? null
-                        : checkRoom(producerId, epoch, sequence, principal, nowMs);
-        if (full != null) {
-            return full;
+                        : checkMemory(producerId, epoch, sequence, principal, nowMs);
+        if (outOfMemory != null) {
+            return outOfMemory;
         }
         if (!guard.isConfirmed()) {
             return new AppendOutcome.Unconfirmed(guard);
@@ -157,14 +160,14 @@ final class ProducerAdmission {
 
     private @Nullable AppendOutcome checkUnknown(
             long producerId, short epoch, int sequence, String principal, long nowMs) {
-        AppendOutcome objection = checkRoom(producerId, epoch, sequence, principal, nowMs);
-        if (objection == null) {
-            objection = outcome(lateStarts.check(producerId, sequence));
+        AppendOutcome rejection = checkMemory(producerId, epoch, sequence, principal, nowMs);
+        if (rejection == null) {
+            rejection = outcome(lateStarts.check(producerId, sequence));
         } else {
             lateStarts.forget(producerId);
         }
         limitStarts();
-        return objection;
+        return rejection;
     }
 
     /**
@@ -172,7 +175,7 @@ final class ProducerAdmission {
      * Java client and librdkafka know that nothing was written, keep their sequence numbers, and
      * retry until their delivery timeout.
      */
-    private @Nullable AppendOutcome checkRoom(
+    private @Nullable AppendOutcome checkMemory(
             long producerId, short epoch, int sequence, String principal, long nowMs) {
         producers.expire(nowMs);
         return producers
@@ -185,8 +188,9 @@ final class ProducerAdmission {
     }
 
     /**
-     * A batch was rejected before it got here, and its producer will send it again. If the producer
-     * is unknown, its sequence numbers do not yet keep a later batch from overtaking that one.
+     * Records that a batch was rejected before the sequence check, and that its producer will retry
+     * it. If the producer is unknown, its sequence numbers do not yet keep a later batch from
+     * overtaking the rejected one.
      */
     void missed(ByteBuffer header, long nowMs) {
         long producerId = BatchHeader.producerId(header, 0);
@@ -205,15 +209,15 @@ final class ProducerAdmission {
         limitStarts();
     }
 
-    /** Keeps the guards and late starts within the broker's memory for them. */
+    /** Keeps the transaction guards and the {@link LateStarts} within their memory limit. */
     void limitStarts() {
-        int most = producers.account().mostStarts();
-        guards.keep(most);
-        lateStarts.keep(most);
+        int maxStarts = producers.account().mostStarts();
+        guards.keep(maxStarts);
+        lateStarts.keep(maxStarts);
         producers.account().holdsStarts(guards.size() + lateStarts.size());
     }
 
-    /** The batch has passed and is in the log. */
+    /** Updates the producer state and the guards after a validated batch was appended. */
     void appended(ByteBuffer batch, int at, Origin origin, long nowMs) {
         ReplayedProducers.add(producers, batch, at, nowMs, Arrival.LIVE);
         if (BatchHeader.control(batch, at)) {
@@ -234,8 +238,8 @@ final class ProducerAdmission {
                 origin == Origin.COORDINATOR_RAISING_EPOCH);
     }
 
-    private @Nullable AppendOutcome outcome(SequenceOutcome judged) {
-        return switch (judged) {
+    private @Nullable AppendOutcome outcome(SequenceOutcome sequenceOutcome) {
+        return switch (sequenceOutcome) {
             case SequenceOutcome.Accept() -> null;
             case SequenceOutcome.Duplicate(long baseOffset, long lastOffset) ->
                     new AppendOutcome.Appended(

@@ -25,12 +25,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one replica: for consumers up to the high watermark (R8) or the last stable offset, for
- * followers up to the log end. Both can wait until there is more to read.
+ * Reads one replica: for consumers up to the high watermark (R8) or the last stable offset, and for
+ * followers up to the log end offset. Both can wait until there is more to read.
  *
  * <p>Any thread. Reads of records take no lock: they read the published role once, and then the
- * log's published segments up to an end taken before. They may block on a page that is not in
- * memory. All other methods take the partition's lock, unless they say otherwise.
+ * log's published segments up to an end offset that was read earlier. They may block on a page that
+ * is not in memory. All other methods take the partition's lock, unless their comment says
+ * otherwise.
  */
 final class ReplicaReader implements FetchSource {
     private static final long RECENT_MS = 5000;
@@ -44,18 +45,18 @@ final class ReplicaReader implements FetchSource {
 
     // ---- consumers
 
-    /** Reads for a consumer, and counts refusals. */
+    /** Reads for a consumer, and counts errors. */
     PartitionFetched read(
-            PartitionFetch wanted,
+            PartitionFetch request,
             FetchCommand command,
             int maxBytes,
             boolean atLeastOneBatch,
             RemoteWait wait) {
-        PartitionFetched fetched = readable(wanted, command, maxBytes, atLeastOneBatch, wait);
+        PartitionFetched fetched = readable(request, command, maxBytes, atLeastOneBatch, wait);
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE
-                && replica.tiered().isOnlyRemote(wanted.offset())) {
+                && replica.tiered().isOnlyRemote(request.offset())) {
             // Local retention has removed the segment during the read.
-            fetched = readable(wanted, command, maxBytes, atLeastOneBatch, wait);
+            fetched = readable(request, command, maxBytes, atLeastOneBatch, wait);
         }
         if (fetched.error() != ErrorCode.NONE) {
             replica.countRefusal(fetched.error(), String.valueOf(fetched.message()));
@@ -70,27 +71,27 @@ final class ReplicaReader implements FetchSource {
     }
 
     private PartitionFetched readable(
-            PartitionFetch wanted,
+            PartitionFetch request,
             FetchCommand command,
             int maxBytes,
             boolean atLeastOneBatch,
             RemoteWait wait) {
-        PartitionFetched refusal = refusal(wanted, command.allowFollower());
-        if (refusal != null) {
-            return refusal;
+        PartitionFetched rejection = validateFetch(request, command.allowFollower());
+        if (rejection != null) {
+            return rejection;
         }
         boolean committed = command.isolation() == Isolation.READ_COMMITTED;
         long limit = committed ? replica.stableEnd() : replica.readableEnd();
-        if (wanted.offset() >= limit || (maxBytes <= 0 && !atLeastOneBatch)) {
+        if (request.offset() >= limit || (maxBytes <= 0 && !atLeastOneBatch)) {
             return found(RecordsSlice.EMPTY);
         }
-        if (wanted.offset() < replica.log().logStartOffset()
-                && replica.tiered().isOnlyRemote(wanted.offset())) {
-            return readRemote(wanted.offset(), maxBytes, atLeastOneBatch, committed, wait);
+        if (request.offset() < replica.log().logStartOffset()
+                && replica.tiered().isOnlyRemote(request.offset())) {
+            return readRemote(request.offset(), maxBytes, atLeastOneBatch, committed, wait);
         }
         return committed
-                ? readStable(wanted.offset(), maxBytes, limit, atLeastOneBatch)
-                : read(wanted.offset(), maxBytes, limit, atLeastOneBatch);
+                ? readStable(request.offset(), maxBytes, limit, atLeastOneBatch)
+                : read(request.offset(), maxBytes, limit, atLeastOneBatch);
     }
 
     private PartitionFetched readRemote(
@@ -130,34 +131,38 @@ final class ReplicaReader implements FetchSource {
         return replica.log().stable().isAtHand(offset, replica.firstTransactional());
     }
 
-    /** Whether only a few bytes follow the offset, and the last of them are new. Takes no lock. */
+    /**
+     * Whether only a few bytes follow the offset, and the high watermark has advanced recently.
+     * Takes no lock.
+     */
     boolean isInRecentTail(long offset, long nowMs) {
         return replica.advancedMs() >= nowMs - RECENT_MS
                 && replica.log().estimateBytesFrom(offset) <= TAIL_BYTES;
     }
 
-    /** Makes them known; blocks on the disk, and takes no lock. */
+    /** Loads the aborted transactions from {@code offset} on. Blocks on the disk; takes no lock. */
     void loadTransactions(long offset) {
         try {
             replica.log().stable().load(offset, replica.firstTransactional());
         } catch (MlogException unreadable) {
-            // The read that needs them fails in the same way, and tells the consumer.
+            // The read that needs them fails in the same way, and returns the error to the
+            // consumer.
         }
     }
 
-    private @Nullable PartitionFetched refusal(PartitionFetch wanted, boolean allowFollower) {
+    private @Nullable PartitionFetched validateFetch(PartitionFetch request, boolean allowFollower) {
         ReplicaState.Stopped why = replica.stopped();
         if (why != null) {
-            return refused(why.error(), why.message());
+            return rejected(why.error(), why.message());
         }
         Role role = replica.role();
-        if (!wanted.topicId().equals(TopicId.ZERO) && !wanted.topicId().equals(replica.topicId())) {
-            return refused(
+        if (!request.topicId().equals(TopicId.ZERO) && !request.topicId().equals(replica.topicId())) {
+            return rejected(
                     ErrorCode.UNKNOWN_TOPIC_ID,
                     "the topic ID of %s on this broker is %s, not %s"
-                            .formatted(replica.name(), replica.topicId(), wanted.topicId()));
+                            .formatted(replica.name(), replica.topicId(), request.topicId()));
         }
-        int epoch = wanted.currentLeaderEpoch();
+        int epoch = request.currentLeaderEpoch();
         if (epoch != FetchCommand.NO_EPOCH && epoch != role.leaderEpoch()) {
             return otherEpoch(role, epoch);
         }
@@ -167,38 +172,41 @@ final class ReplicaReader implements FetchSource {
         }
         if (!leads && !replica.countedOn()) {
             // It may still have records whose deletion was acknowledged without it (R13).
-            return refused(
+            return rejected(
                     ErrorCode.NOT_LEADER,
                     "this replica of %s is not in the ISR; read from the leader"
                             .formatted(replica.name()));
         }
         long start = replica.tiered().startOffset();
         long end = replica.log().logEndOffset();
-        if (wanted.offset() > end && mayStillCopy(wanted)) {
-            // OFFSET_OUT_OF_RANGE would make a consumer that has moved early reset its offset.
-            return refused(
+        if (request.offset() > end && mayStillCopy(request)) {
+            // OFFSET_OUT_OF_RANGE would make a consumer that has switched to this cluster early
+            // reset its offset.
+            return rejected(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "the link has copied %s only up to offset %d, not %d; retry"
-                            .formatted(replica.name(), end, wanted.offset()));
+                            .formatted(replica.name(), end, request.offset()));
         }
-        if (leads && wanted.lastFetchedEpoch() >= 0 && wanted.offset() >= start) {
-            return divergence(wanted, role.leaderEpoch(), end);
+        if (leads && request.lastFetchedEpoch() >= 0 && request.offset() >= start) {
+            return divergence(request, role.leaderEpoch(), end);
         }
-        if (wanted.offset() >= start && wanted.offset() <= end) {
+        if (request.offset() >= start && request.offset() <= end) {
             return null;
         }
         if (leads) {
-            return outOfRange(wanted.offset(), start, end);
+            return outOfRange(request.offset(), start, end);
         }
-        return refused(
-                wanted.offset() < start ? ErrorCode.NOT_LEADER : ErrorCode.OFFSET_NOT_AVAILABLE,
+        return rejected(
+                request.offset() < start ? ErrorCode.NOT_LEADER : ErrorCode.OFFSET_NOT_AVAILABLE,
                 "this follower's replica of %s has offsets %d to %d, not %d; read from the leader"
-                        .formatted(replica.name(), start, end, wanted.offset()));
+                        .formatted(replica.name(), start, end, request.offset()));
     }
 
-    /** Whether the source of a link may continue this log to the client's position. */
-    private boolean mayStillCopy(PartitionFetch wanted) {
-        int last = wanted.lastFetchedEpoch();
+    /**
+     * Whether a cluster link may still copy records from its source up to the client's position.
+     */
+    private boolean mayStillCopy(PartitionFetch request) {
+        int last = request.lastFetchedEpoch();
         return replica.link().followsSource() && (last < 0 || last >= replica.log().latestEpoch());
     }
 
@@ -208,8 +216,8 @@ final class ReplicaReader implements FetchSource {
      * @param end the log end, read before the epochs so that they cover it without the lock
      */
     private @Nullable PartitionFetched divergence(
-            PartitionFetch wanted, int leaderEpoch, long end) {
-        int last = wanted.lastFetchedEpoch();
+            PartitionFetch request, int leaderEpoch, long end) {
+        int last = request.lastFetchedEpoch();
         OffsetAndEpoch own =
                 EpochEnd.onLeader(
                         last,
@@ -224,8 +232,8 @@ final class ReplicaReader implements FetchSource {
                             .formatted(last, leaderEpoch, replica.name()));
         }
         OffsetAndEpoch common = new OffsetAndEpoch(Math.min(own.offset(), end), own.leaderEpoch());
-        return common.leaderEpoch() < last || common.offset() < wanted.offset()
-                ? answer(ErrorCode.NONE, null, Optional.of(common))
+        return common.leaderEpoch() < last || common.offset() < request.offset()
+                ? emptyResponse(ErrorCode.NONE, null, Optional.of(common))
                 : null;
     }
 
@@ -280,14 +288,14 @@ final class ReplicaReader implements FetchSource {
      */
     long latestOffset(Isolation isolation) {
         replica.requireLeader();
-        long told = replica.toldHighWatermark();
-        if (told == HighWatermark.UNKNOWN) {
+        long highWatermark = replica.toldHighWatermark();
+        if (highWatermark == HighWatermark.UNKNOWN) {
             throw new MlogException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "the high watermark of %s is not known yet in leader epoch %d: the ISR has not replicated all records of the previous leader; retry"
                             .formatted(replica.name(), replica.role().leaderEpoch()));
         }
-        return isolation == Isolation.READ_COMMITTED ? Math.min(told, replica.stableEnd()) : told;
+        return isolation == Isolation.READ_COMMITTED ? Math.min(highWatermark, replica.stableEnd()) : highWatermark;
     }
 
     /**
@@ -301,12 +309,12 @@ final class ReplicaReader implements FetchSource {
         replica.lock();
         try {
             int now = replica.role().leaderEpoch();
-            PartitionFetched refusal =
+            PartitionFetched rejection =
                     wrongLeadership(
                             currentLeaderEpoch == FetchCommand.NO_EPOCH ? now : currentLeaderEpoch);
-            if (refusal != null) {
+            if (rejection != null) {
                 throw new MlogException(
-                        refusal.error(), Objects.requireNonNullElse(refusal.message(), ""));
+                        rejection.error(), Objects.requireNonNullElse(rejection.message(), ""));
             }
             return EpochEnd.onLeader(
                     leaderEpoch,
@@ -322,39 +330,39 @@ final class ReplicaReader implements FetchSource {
     // ---- followers
 
     @Override
-    public @Nullable PartitionFetched acknowledge(ReplicaIdentity who, ReplicaFetchPartition ask) {
-        PartitionFetched refusal;
+    public @Nullable PartitionFetched acknowledge(ReplicaIdentity follower, ReplicaFetchPartition request) {
+        PartitionFetched rejection;
         replica.lock();
         try {
-            refusal = wrongLeadership(ask.leaderEpoch());
-            if (refusal == null && replica.role() instanceof LeaderReplica leader) {
-                refusal = acknowledge(leader, who, ask);
+            rejection = wrongLeadership(request.leaderEpoch());
+            if (rejection == null && replica.role() instanceof LeaderReplica leader) {
+                rejection = acknowledge(leader, follower, request);
             }
         } finally {
             replica.unlock();
         }
         replica.runDeferred();
-        return refusal;
+        return rejection;
     }
 
     private @Nullable PartitionFetched acknowledge(
-            LeaderReplica leader, ReplicaIdentity who, ReplicaFetchPartition ask) {
-        if (!leader.replicas().contains(who.brokerId())) {
-            return refused(
+            LeaderReplica leader, ReplicaIdentity follower, ReplicaFetchPartition request) {
+        if (!leader.replicas().contains(follower.brokerId())) {
+            return rejected(
                     ErrorCode.REPLICA_NOT_AVAILABLE,
                     "broker %d is not a replica of %s; the replicas are %s"
-                            .formatted(who.brokerId(), replica.name(), leader.replicas()));
+                            .formatted(follower.brokerId(), replica.name(), leader.replicas()));
         }
-        return switch (leader.acknowledge(who, ask)) {
+        return switch (leader.acknowledge(follower, request)) {
             case LogComparison.Agrees() -> null;
             case LogComparison.Diverged(OffsetAndEpoch end) ->
-                    answer(ErrorCode.NONE, null, Optional.of(end));
+                    emptyResponse(ErrorCode.NONE, null, Optional.of(end));
             case LogComparison.OutOfRange() ->
                     notInLocalLog(
                             "offset %d after leader epoch %d is not in the log of %s, which has offsets %d to %d"
                                     .formatted(
-                                            ask.fetchOffset(),
-                                            ask.lastFetchedEpoch(),
+                                            request.fetchOffset(),
+                                            request.lastFetchedEpoch(),
                                             replica.name(),
                                             replica.log().logStartOffset(),
                                             replica.log().logEndOffset()));
@@ -362,11 +370,11 @@ final class ReplicaReader implements FetchSource {
     }
 
     @Override
-    public @Nullable IdleFetch idleFetch(ReplicaIdentity who, FetchHeartbeat heartbeat) {
+    public @Nullable IdleFetch idleFetch(ReplicaIdentity follower, FetchHeartbeat heartbeat) {
         replica.lock();
         try {
             return replica.role() instanceof LeaderReplica leader
-                    ? leader.idleFetch(who, heartbeat)
+                    ? leader.idleFetch(follower, heartbeat)
                     : null;
         } finally {
             replica.unlock();
@@ -376,24 +384,24 @@ final class ReplicaReader implements FetchSource {
     /** Reads for a follower, at most {@code maxRecords} records; the first batch may have more. */
     @Override
     public PartitionFetched readForReplica(
-            ReplicaFetchPartition ask, int maxRecords, int maxBytes, boolean atLeastOneBatch) {
-        PartitionFetched refusal = wrongLeadership(ask.leaderEpoch());
-        if (refusal != null) {
-            return refusal;
+            ReplicaFetchPartition request, int maxRecords, int maxBytes, boolean atLeastOneBatch) {
+        PartitionFetched rejection = wrongLeadership(request.leaderEpoch());
+        if (rejection != null) {
+            return rejection;
         }
-        long offset = ask.fetchOffset();
+        long offset = request.fetchOffset();
         long start = replica.log().logStartOffset();
         long end = replica.log().logEndOffset();
         if (offset < start || offset > end) {
             return notInLocalLog(rangeMessage(offset, start, end));
         }
         long limit = Math.min(end, offset + maxRecords);
-        PartitionFetched few = read(offset, maxBytes, limit, atLeastOneBatch);
-        if (few.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            return notInLocalLog(String.valueOf(few.message()));
+        PartitionFetched limited = read(offset, maxBytes, limit, atLeastOneBatch);
+        if (limited.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            return notInLocalLog(String.valueOf(limited.message()));
         }
-        if (limit == end || few.message() != null || few.records().sizeBytes() > 0) {
-            return few;
+        if (limit == end || limited.message() != null || limited.records().sizeBytes() > 0) {
+            return limited;
         }
         PartitionFetched first = read(offset, 0, end, true);
         if (atLeastOneBatch || first.records().sizeBytes() <= maxBytes) {
@@ -409,16 +417,16 @@ final class ReplicaReader implements FetchSource {
             int leaderEpoch,
             long seenLogStart,
             long seenLogEnd,
-            long toldHighWatermark) {
+            long sentHighWatermark) {
         replica.lock();
         try {
             boolean waits =
                     wrongLeadership(leaderEpoch) == null
                             && replica.tiered().startOffset() <= seenLogStart
                             && replica.log().logEndOffset() <= seenLogEnd
-                            && replica.toldHighWatermark() <= toldHighWatermark;
+                            && replica.toldHighWatermark() <= sentHighWatermark;
             if (waits && replica.role() instanceof LeaderReplica leader) {
-                leader.followerFetches().add(fetch, seenLogEnd, toldHighWatermark);
+                leader.followerFetches().add(fetch, seenLogEnd, sentHighWatermark);
             }
             return waits;
         } finally {
@@ -438,11 +446,11 @@ final class ReplicaReader implements FetchSource {
         }
     }
 
-    /** The refusal when this broker does not lead in that epoch (R7); null when it does. */
+    /** The error if this broker does not lead in that epoch (R7); null if it does. */
     private @Nullable PartitionFetched wrongLeadership(int leaderEpoch) {
         ReplicaState.Stopped why = replica.stopped();
         if (why != null) {
-            return refused(why.error(), why.message());
+            return rejected(why.error(), why.message());
         }
         Role role = replica.role();
         if (leaderEpoch != role.leaderEpoch()) {
@@ -451,13 +459,13 @@ final class ReplicaReader implements FetchSource {
         return role instanceof LeaderReplica ? null : notLeader();
     }
 
-    // ---- answers
+    // ---- responses
 
     private PartitionFetched read(long offset, int maxBytes, long limit, boolean atLeastOneBatch) {
         try {
             return found(replica.log().read(offset, maxBytes, limit, atLeastOneBatch));
-        } catch (MlogException refusal) {
-            return failed(replica.repair().consumerError(refusal.code()), refusal.reason());
+        } catch (MlogException rejection) {
+            return failed(replica.repair().consumerError(rejection.code()), rejection.reason());
         }
     }
 
@@ -474,8 +482,8 @@ final class ReplicaReader implements FetchSource {
                                     atLeastOneBatch,
                                     replica.firstTransactional());
             return found(read.records(), read.aborted());
-        } catch (MlogException refusal) {
-            return failed(replica.repair().consumerError(refusal.code()), refusal.reason());
+        } catch (MlogException rejection) {
+            return failed(replica.repair().consumerError(rejection.code()), rejection.reason());
         }
     }
 
@@ -484,13 +492,13 @@ final class ReplicaReader implements FetchSource {
     }
 
     private PartitionFetched found(RecordsSlice records, List<AbortedTransaction> aborted) {
-        long told = replica.toldHighWatermark();
+        long highWatermark = replica.toldHighWatermark();
         return new PartitionFetched(
                 replica.name(),
                 ErrorCode.NONE,
                 null,
-                told,
-                Math.min(told, replica.stableEnd()),
+                highWatermark,
+                Math.min(highWatermark, replica.stableEnd()),
                 replica.tiered().startOffset(),
                 Optional.empty(),
                 records,
@@ -507,17 +515,17 @@ final class ReplicaReader implements FetchSource {
     }
 
     /**
-     * Followers copy only the local log, so this error has its start instead of the log start
-     * offset.
+     * Followers replicate only the local log, so this error carries the local log start offset
+     * instead of the partition's log start offset.
      */
     private PartitionFetched notInLocalLog(String message) {
-        long told = replica.toldHighWatermark();
+        long highWatermark = replica.toldHighWatermark();
         return new PartitionFetched(
                 replica.name(),
                 ErrorCode.OFFSET_OUT_OF_RANGE,
                 message,
-                told,
-                Math.min(told, replica.stableEnd()),
+                highWatermark,
+                Math.min(highWatermark, replica.stableEnd()),
                 replica.log().logStartOffset(),
                 Optional.empty(),
                 RecordsSlice.EMPTY,
@@ -525,18 +533,18 @@ final class ReplicaReader implements FetchSource {
     }
 
     private PartitionFetched failed(ErrorCode error, String message) {
-        return answer(error, message, Optional.empty());
+        return emptyResponse(error, message, Optional.empty());
     }
 
-    private PartitionFetched answer(
+    private PartitionFetched emptyResponse(
             ErrorCode error, @Nullable String message, Optional<OffsetAndEpoch> divergence) {
-        long told = replica.toldHighWatermark();
+        long highWatermark = replica.toldHighWatermark();
         return new PartitionFetched(
                 replica.name(),
                 error,
                 message,
-                told,
-                Math.min(told, replica.stableEnd()),
+                highWatermark,
+                Math.min(highWatermark, replica.stableEnd()),
                 replica.tiered().startOffset(),
                 divergence,
                 RecordsSlice.EMPTY,
@@ -544,22 +552,22 @@ final class ReplicaReader implements FetchSource {
     }
 
     private PartitionFetched notLeader() {
-        return refused(ErrorCode.NOT_LEADER, replica.notLeading());
+        return rejected(ErrorCode.NOT_LEADER, replica.notLeading());
     }
 
-    private PartitionFetched otherEpoch(Role role, int asked) {
-        boolean older = asked < role.leaderEpoch();
-        return refused(
+    private PartitionFetched otherEpoch(Role role, int requestedEpoch) {
+        boolean older = requestedEpoch < role.leaderEpoch();
+        return rejected(
                 older ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH,
                 "leader epoch %d of the request is %s than %d, the epoch of %s on this broker"
                         .formatted(
-                                asked,
+                                requestedEpoch,
                                 older ? "older" : "newer",
                                 role.leaderEpoch(),
                                 replica.name()));
     }
 
-    private PartitionFetched refused(ErrorCode error, String message) {
+    private PartitionFetched rejected(ErrorCode error, String message) {
         return PartitionFetched.refused(replica.name(), error, message);
     }
 }

@@ -28,71 +28,73 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting fetches of one follower broker at this leader, one for each partition, and its
- * unanswered requests (decision 23). Events are handled one after the other, each on the thread
- * that brings it, with no lock held: {@link DeferredActions} orders them.
+ * The fetch session of one follower broker at this leader (decision 23). It holds one pending fetch
+ * for each partition, and the requests that have no response yet. Events are handled one at a time,
+ * each on the thread that delivers it, with no lock held: {@link DeferredActions} orders them.
  *
- * <p>A fetch of a partition, called an ask, waits until records, a divergence or an error answer
- * it. Requests are answered oldest first, with the results of all asks that are ready. A higher
- * high watermark alone is sent with the next answer, or after a period of {@value #NEWS_MS} ms
- * without any answer. That takes two periods at most, and no acknowledgement waits for it.
+ * <p>A pending fetch waits until records, a divergence or an error complete it. Requests get their
+ * responses oldest first, with the results of all fetches that are ready. A higher high watermark
+ * without records is sent with the next response, or after a period of {@value #NEWS_MS} ms without
+ * any response. That takes at most two periods, and no acknowledgement waits for it.
  *
- * <p>A higher log start offset also ends an ask, because the follower confirms that offset with its
- * next ask (R13). It takes two entries: followers ignore the offsets in an entry with an error, and
- * only an error ends an ask without records.
+ * <p>A higher log start offset also completes a pending fetch, because the follower confirms that
+ * offset with its next fetch (R13). This needs two entries in the response: followers ignore the
+ * offsets in an entry with an error, and only an error completes a fetch without records.
  *
- * <p>Bounded: one ask for each partition, and {@link ReplicaFetchCommand#MAX_OUTSTANDING} requests.
+ * <p>Bounds: one pending fetch for each partition, and {@link ReplicaFetchCommand#MAX_OUTSTANDING}
+ * requests.
  */
 final class ReplicaSession {
-    /** How long a new high watermark waits for an answer that can carry it. */
+    /** How long a new high watermark waits for a response that can carry it. */
     static final long NEWS_MS = 10;
 
-    /** How often in a row an ask is checked again while its partition changes. */
-    private static final int MOST_LOOKS = 8;
+    /** How many times in a row a fetch is read while its partition keeps changing. */
+    private static final int MAX_READ_ATTEMPTS = 8;
 
     private final ReplicaIdentity follower;
     private final int id;
     private final Context context;
     private final FetchHeartbeat heartbeat;
-    private final DeferredActions turns = new DeferredActions();
-    private final Map<TopicIdPartition, PendingReplicaFetch> standing = new LinkedHashMap<>();
+    private final DeferredActions steps = new DeferredActions();
+    private final Map<TopicIdPartition, PendingReplicaFetch> pendingFetches = new LinkedHashMap<>();
 
     /**
-     * High watermarks sent to the follower, kept as long as its asks are answered only by records.
+     * The last high watermark sent to the follower for each partition. An entry is kept as long as
+     * the partition's fetches complete with records.
      */
-    private final Map<TopicIdPartition, Long> told = new HashMap<>();
+    private final Map<TopicIdPartition, Long> sentHighWatermarks = new HashMap<>();
 
-    /** Asks whose partitions have changed since the last step. Any thread adds to it. */
+    /** Fetches whose partitions have changed since the last step. Any thread adds to the queue. */
     private final Queue<PendingReplicaFetch> woken = new ConcurrentLinkedQueue<>();
 
     private final Consumer<PendingReplicaFetch> wake = this::wake;
-    private final Runnable answerWoken = this::answerWoken;
+    private final Runnable respondToWoken = this::respondToWoken;
 
-    /** Asks to read for the next answer, in the order in which they became ready. */
+    /** Fetches to read for the next response, in the order in which they became ready. */
     private final ArrayDeque<PendingReplicaFetch> ready = new ArrayDeque<>();
 
-    /** Asks for which only a new high watermark is to be sent. */
-    private final Set<PendingReplicaFetch> news = new LinkedHashSet<>();
+    /** Fetches for which only a new high watermark must be sent. */
+    private final Set<PendingReplicaFetch> highWatermarkUpdates = new LinkedHashSet<>();
 
-    /** Asks with newer metadata than this broker has acted on. */
+    /** Fetches from a follower that has newer metadata than this broker has applied. */
     private final Set<PendingReplicaFetch> early = new LinkedHashSet<>();
 
     private final ArrayDeque<Parked> parked = new ArrayDeque<>();
     private int nextEpoch = ReplicaFetchCommand.FIRST_EPOCH;
-    private boolean newsDue;
-    private boolean newsTimed;
+    private boolean updatesDue;
+    private boolean updateTimerRunning;
 
-    /** Whether an answer has carried the high watermarks since their timer was started. */
-    private boolean newsSent;
+    /** Whether a response has carried the high watermarks since their timer was started. */
+    private boolean updatesSent;
 
-    private boolean waitTimed;
+    private boolean waitTimerRunning;
     private boolean ended;
 
     /**
      * The shared services of all sessions of a broker.
      *
      * @param partitions finds the partitions hosted here
-     * @param maxRecords most records of one partition in one answer
+     * @param maxRecords the maximum number of records of one partition in one response
      * @param bytesOut counts the records' bytes
      * @param fatal called with an internal error; the broker then stops
      */
@@ -124,30 +126,30 @@ final class ReplicaSession {
         return id == command.sessionId() && follower.equals(command.replica());
     }
 
-    /** Takes a request. Any thread. */
+    /** Handles a fetch request. Any thread. */
     WaitingFetch request(ReplicaFetchCommand command, Consumer<ReplicaFetched> done) {
         Parked request = new Parked(command, context.clock().millis(), done);
-        WakeUps.after(() -> turn(() -> arrived(request)));
-        return () -> turn(this::forget);
+        WakeUps.after(() -> runStep(() -> arrived(request)));
+        return () -> runStep(this::discardState);
     }
 
-    /** This broker has acted on newer metadata. Any thread. */
+    /** Called when this broker has applied newer metadata. Any thread. */
     void metadataActed() {
-        turn(() -> {
-            for (PendingReplicaFetch ask : List.copyOf(early)) {
-                acknowledge(ask);
+        runStep(() -> {
+            for (PendingReplicaFetch fetch : List.copyOf(early)) {
+                acknowledge(fetch);
             }
-            answer();
+            respond();
         });
     }
 
-    /** Ends the session; waiting requests are refused. Any thread; idempotent. */
+    /** Ends the session, and fails the waiting requests. Any thread; idempotent. */
     void end(ErrorCode error) {
-        turn(() -> refuseAll(error));
+        runStep(() -> rejectAll(error));
     }
 
-    private void turn(Runnable step) {
-        turns.add(() -> {
+    private void runStep(Runnable step) {
+        steps.add(() -> {
             try {
                 takeWoken();
                 step.run();
@@ -155,123 +157,126 @@ final class ReplicaSession {
                 context.fatal().accept(bug);
             }
         });
-        turns.drain();
+        steps.drain();
     }
 
     private void arrived(Parked request) {
         if (ended) {
-            refuse(request, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+            reject(request, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
             return;
         }
         parked.add(request);
         if (request.command().sessionEpoch() != nextEpoch) {
-            refuseAll(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
+            rejectAll(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
             return;
         }
         nextEpoch = ReplicaFetchCommand.epochAfter(nextEpoch);
-        repeatWhenDue(request);
-        request.command().asks().forEach(this::take);
-        answer();
+        renewWhenDue(request);
+        request.command().asks().forEach(this::addFetch);
+        respond();
     }
 
     /**
-     * Repeats the follower's positions to the partitions: a new request shows that the follower is
-     * alive and that its asks still hold. The follower sends one at least once in its maximum wait
-     * time.
+     * Reports the follower's positions to the partitions again. A new request shows that the
+     * follower is alive and that its pending fetches are still valid. The follower sends a request
+     * at least once in its maximum wait time.
      */
-    private void repeatWhenDue(Parked request) {
+    private void renewWhenDue(Parked request) {
         long nowMs = request.sinceMs();
         long dueMs = request.command().maxWaitMs() * 4L / 5;
-        long repeatedMs = heartbeat.renewedMs();
-        if (nowMs - repeatedMs < dueMs && nowMs >= repeatedMs) {
+        long renewedMs = heartbeat.renewedMs();
+        if (nowMs - renewedMs < dueMs && nowMs >= renewedMs) {
             return;
         }
         heartbeat.renew(nowMs);
-        if (heartbeat.idleFetches() == standing.size()) {
+        if (heartbeat.idleFetches() == pendingFetches.size()) {
             return;
         }
-        for (PendingReplicaFetch ask : List.copyOf(standing.values())) {
-            if (!ask.isIdle() && (!ask.isKnown() || ask.isEarly())) {
-                acknowledge(ask);
-                ask.tryToIdle(follower, heartbeat);
+        for (PendingReplicaFetch fetch : List.copyOf(pendingFetches.values())) {
+            if (!fetch.isIdle() && (!fetch.isKnown() || fetch.isEarly())) {
+                acknowledge(fetch);
+                fetch.tryToIdle(follower, heartbeat);
             }
         }
     }
 
-    private void take(ReplicaFetchPartition wanted) {
-        long known = told.getOrDefault(wanted.partition(), -1L);
-        PendingReplicaFetch ask = new PendingReplicaFetch(wanted, known, wake);
-        PendingReplicaFetch former = standing.put(ask.id(), ask);
+    private void addFetch(ReplicaFetchPartition wanted) {
+        long sentHighWatermark = sentHighWatermarks.getOrDefault(wanted.partition(), -1L);
+        PendingReplicaFetch fetch = new PendingReplicaFetch(wanted, sentHighWatermark, wake);
+        PendingReplicaFetch former = pendingFetches.put(fetch.id(), fetch);
         if (former != null) {
             drop(former);
         }
-        acknowledge(ask);
-        if (!ask.isEarly()) {
-            becomesReady(ask);
+        acknowledge(fetch);
+        if (!fetch.isEarly()) {
+            becomesReady(fetch);
         }
     }
 
-    private void acknowledge(PendingReplicaFetch ask) {
-        boolean wasEarly = early.remove(ask);
-        ask.acknowledge(context.partitions().apply(ask.id()), follower);
-        if (ask.isEarly()) {
-            early.add(ask);
-        } else if (wasEarly || ask.isKnown()) {
-            becomesReady(ask);
+    private void acknowledge(PendingReplicaFetch fetch) {
+        boolean wasEarly = early.remove(fetch);
+        fetch.acknowledge(context.partitions().apply(fetch.id()), follower);
+        if (fetch.isEarly()) {
+            early.add(fetch);
+        } else if (wasEarly || fetch.isKnown()) {
+            becomesReady(fetch);
         }
     }
 
-    private void wake(PendingReplicaFetch ask) {
-        woken.add(ask);
-        WakeUps.fetch(answerWoken);
+    private void wake(PendingReplicaFetch fetch) {
+        woken.add(fetch);
+        WakeUps.fetch(respondToWoken);
     }
 
-    /** The first call after a request serves all its partitions, and the others find nothing. */
-    private void answerWoken() {
+    /**
+     * The first call after a request serves all of that request's partitions. Later calls find the
+     * queue empty.
+     */
+    private void respondToWoken() {
         if (!woken.isEmpty()) {
-            turn(this::answer);
+            runStep(this::respond);
         }
     }
 
-    /** Precedes every step, so that an ask is not renewed as idle after its log has grown. */
+    /** Precedes every step, so that a fetch is not renewed as idle after its log has grown. */
     private void takeWoken() {
-        for (PendingReplicaFetch ask = woken.poll(); ask != null; ask = woken.poll()) {
-            if (stands(ask)) {
-                becomesReady(ask);
+        for (PendingReplicaFetch fetch = woken.poll(); fetch != null; fetch = woken.poll()) {
+            if (isPending(fetch)) {
+                becomesReady(fetch);
             }
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // an earlier ask is another object
-    private boolean stands(PendingReplicaFetch ask) {
-        return standing.get(ask.id()) == ask;
+    @SuppressWarnings("ReferenceEquality") // an earlier fetch is a different object
+    private boolean isPending(PendingReplicaFetch fetch) {
+        return pendingFetches.get(fetch.id()) == fetch;
     }
 
-    private void becomesReady(PendingReplicaFetch ask) {
-        if (ask.becomesReady()) {
-            ready.add(ask);
+    private void becomesReady(PendingReplicaFetch fetch) {
+        if (fetch.becomesReady()) {
+            ready.add(fetch);
         }
     }
 
-    private void drop(PendingReplicaFetch ask) {
-        ask.endIdle();
-        ask.unwatch();
-        news.remove(ask);
-        early.remove(ask);
+    private void drop(PendingReplicaFetch fetch) {
+        fetch.endIdle();
+        fetch.unwatch();
+        highWatermarkUpdates.remove(fetch);
+        early.remove(fetch);
     }
 
-    /** Answers the requests that are due, or for which there are results. */
-    private void answer() {
+    /** Responds to the requests that are due, or for which there are results. */
+    private void respond() {
         while (!parked.isEmpty()) {
             Parked oldest = parked.element();
-            boolean over = oldest.isOver(context.clock().millis());
-            if (over && oldest.command().maxWaitMs() > 0) {
-                refuseEarly();
+            boolean expired = oldest.isOver(context.clock().millis());
+            if (expired && oldest.command().maxWaitMs() > 0) {
+                rejectEarlyFetches();
             }
-            boolean due = over || parked.size() >= ReplicaFetchCommand.MAX_OUTSTANDING;
+            boolean due = expired || parked.size() >= ReplicaFetchCommand.MAX_OUTSTANDING;
             List<Found> found = collect(oldest.command().maxBytes(), due);
             if (found.isEmpty() && !due) {
-                timeWait(oldest);
+                startWaitTimer(oldest);
                 return;
             }
             parked.remove();
@@ -279,8 +284,11 @@ final class ReplicaSession {
         }
     }
 
-    /** The metadata has not arrived during a whole wait: the follower gets an error, and pauses. */
-    private void refuseEarly() {
+    /**
+     * Fails the fetches whose metadata has not arrived within the maximum wait time. The follower
+     * then pauses.
+     */
+    private void rejectEarlyFetches() {
         early.forEach(this::becomesReady);
         early.clear();
     }
@@ -288,54 +296,56 @@ final class ReplicaSession {
     private List<Found> collect(int maxBytes, boolean due) {
         List<Found> found = new ArrayList<>();
         int bytes = 0;
-        for (PendingReplicaFetch ask = ready.poll(); ask != null; ask = ready.poll()) {
-            ask.isRead();
-            if (!stands(ask)) {
+        for (PendingReplicaFetch fetch = ready.poll(); fetch != null; fetch = ready.poll()) {
+            fetch.isRead();
+            if (!isPending(fetch)) {
                 continue;
             }
-            Found result = look(ask, Math.max(0, maxBytes - bytes), bytes == 0);
+            Found result = readOrWatch(fetch, Math.max(0, maxBytes - bytes), bytes == 0);
             if (result == null) {
-                ask.becomesReady();
-                ready.addFirst(ask);
+                fetch.becomesReady();
+                ready.addFirst(fetch);
                 break;
             }
             if (result.endsAsk()) {
-                answered(ask, result);
+                complete(fetch, result);
                 found.add(result);
                 bytes += result.records().sizeBytes();
-            } else if (ask.startsEarlierThan(result)) {
-                ask.unwatch();
-                answered(ask, result);
+            } else if (fetch.startsEarlierThan(result)) {
+                fetch.unwatch();
+                complete(fetch, result);
                 found.add(result);
-                found.add(Found.refused(ask.id(), ReplicaFetched.REPORT_LOG_START));
+                found.add(Found.refused(fetch.id(), ReplicaFetched.REPORT_LOG_START));
             }
         }
         context.bytesOut().add(bytes);
-        if (due || newsDue || !found.isEmpty()) {
-            tellNews(found);
+        if (due || updatesDue || !found.isEmpty()) {
+            addHighWatermarkUpdates(found);
         } else {
-            timeNews();
+            startUpdateTimer();
         }
         return found;
     }
 
     /**
-     * The result that ends the ask or has a higher log start offset, or an empty one while the ask
-     * is watched; null when its partition changed meanwhile and the ask is to be read again for the
-     * next answer.
+     * Reads a fetch, and registers it with its partition if there is nothing to return.
+     *
+     * @return a result that completes the fetch or has a higher log start offset; an empty result
+     *     if the fetch now waits; null if the partition changed meanwhile, so that the fetch must
+     *     be read again for the next response
      */
-    private @Nullable Found look(PendingReplicaFetch ask, int maxBytes, boolean atLeastOneBatch) {
-        for (int looks = 0; looks < MOST_LOOKS; looks++) {
-            Found result = ask.read(context.maxRecords(), maxBytes, atLeastOneBatch);
-            if (result.endsAsk() || ask.startsEarlierThan(result)) {
+    private @Nullable Found readOrWatch(PendingReplicaFetch fetch, int maxBytes, boolean atLeastOneBatch) {
+        for (int attempts = 0; attempts < MAX_READ_ATTEMPTS; attempts++) {
+            Found result = fetch.read(context.maxRecords(), maxBytes, atLeastOneBatch);
+            if (result.endsAsk() || fetch.startsEarlierThan(result)) {
                 return result;
             }
             result.records().release();
-            boolean isNews = ask.isNews(result);
-            if (isNews) {
-                news.add(ask);
+            boolean hasNewHighWatermark = fetch.isNews(result);
+            if (hasNewHighWatermark) {
+                highWatermarkUpdates.add(fetch);
             }
-            if (ask.watch(isNews)) {
+            if (fetch.watch(hasNewHighWatermark)) {
                 return result;
             }
             if (!atLeastOneBatch) {
@@ -345,86 +355,90 @@ final class ReplicaSession {
         return null;
     }
 
-    private void answered(PendingReplicaFetch ask, Found result) {
-        standing.remove(ask.id());
-        news.remove(ask);
+    private void complete(PendingReplicaFetch fetch, Found result) {
+        pendingFetches.remove(fetch.id());
+        highWatermarkUpdates.remove(fetch);
         if (result.records().sizeBytes() > 0) {
-            told.put(ask.id(), ask.told(result));
+            sentHighWatermarks.put(fetch.id(), fetch.told(result));
         } else {
-            told.remove(ask.id());
+            sentHighWatermarks.remove(fetch.id());
         }
     }
 
-    /** Adds the high watermarks that were not sent yet; their asks keep waiting. */
-    private void tellNews(List<Found> found) {
-        newsDue = false;
-        newsSent = true;
-        for (PendingReplicaFetch ask : news) {
-            Found result = ask.read(context.maxRecords(), 0, false);
+    /** Adds the high watermarks that were not sent yet. Their fetches stay pending. */
+    private void addHighWatermarkUpdates(List<Found> found) {
+        updatesDue = false;
+        updatesSent = true;
+        for (PendingReplicaFetch fetch : highWatermarkUpdates) {
+            Found result = fetch.read(context.maxRecords(), 0, false);
             result.records().release();
             if (!result.endsAsk()) {
-                told.put(ask.id(), ask.told(result));
+                sentHighWatermarks.put(fetch.id(), fetch.told(result));
                 found.add(result);
             }
-            if (result.endsAsk() || !ask.watch(false)) {
-                ask.unwatch();
-                becomesReady(ask);
+            if (result.endsAsk() || !fetch.watch(false)) {
+                fetch.unwatch();
+                becomesReady(fetch);
             }
         }
-        news.clear();
+        highWatermarkUpdates.clear();
     }
 
-    private void timeNews() {
-        if (!newsTimed && !news.isEmpty()) {
-            newsTimed = true;
-            newsSent = false;
+    private void startUpdateTimer() {
+        if (!updateTimerRunning && !highWatermarkUpdates.isEmpty()) {
+            updateTimerRunning = true;
+            updatesSent = false;
             after(
                     NEWS_MS,
                     () -> {
-                        newsTimed = false;
-                        // Under a steady load, the next records carry the remaining ones too.
-                        newsDue = !newsSent && !news.isEmpty();
-                        answer();
+                        updateTimerRunning = false;
+                        // Under a steady load, the next response with records carries the remaining
+                        // high watermarks too.
+                        updatesDue = !updatesSent && !highWatermarkUpdates.isEmpty();
+                        respond();
                     });
         }
     }
 
-    private void timeWait(Parked oldest) {
-        if (!waitTimed) {
-            waitTimed = true;
+    private void startWaitTimer(Parked oldest) {
+        if (!waitTimerRunning) {
+            waitTimerRunning = true;
             long waited = context.clock().millis() - oldest.sinceMs();
             after(
                     Math.max(1, oldest.command().maxWaitMs() - waited),
                     () -> {
-                        waitTimed = false;
-                        answer();
+                        waitTimerRunning = false;
+                        respond();
                     });
         }
     }
 
     private void after(long delayMs, Runnable step) {
-        context.timer().after(delayMs, () -> turn(step));
+        context.timer().after(delayMs, () -> runStep(step));
     }
 
-    /** The follower's connection is gone, and with it all its asks. */
-    private void forget() {
+    /**
+     * Drops all pending fetches and requests, because the follower's connection or session has
+     * ended.
+     */
+    private void discardState() {
         ended = true;
-        standing.values().forEach(PendingReplicaFetch::unwatch);
-        standing.clear();
-        told.clear();
+        pendingFetches.values().forEach(PendingReplicaFetch::unwatch);
+        pendingFetches.clear();
+        sentHighWatermarks.clear();
         ready.clear();
-        news.clear();
+        highWatermarkUpdates.clear();
         early.clear();
         parked.clear();
     }
 
-    private void refuseAll(ErrorCode error) {
-        List<Parked> refused = List.copyOf(parked);
-        forget();
-        refused.forEach(each -> refuse(each, error));
+    private void rejectAll(ErrorCode error) {
+        List<Parked> rejected = List.copyOf(parked);
+        discardState();
+        rejected.forEach(each -> reject(each, error));
     }
 
-    private static void refuse(Parked request, ErrorCode error) {
+    private static void reject(Parked request, ErrorCode error) {
         request.done().accept(ReplicaFetched.refused(error));
     }
 }

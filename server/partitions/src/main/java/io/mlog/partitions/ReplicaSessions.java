@@ -31,16 +31,16 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
     private final RandomGenerator random;
     private final ReplicaSession.Context context;
     private final Map<Integer, ReplicaSession> sessions = new ConcurrentHashMap<>();
-    private final LongAdder begun = new LongAdder();
-    private final LongAdder refused = new LongAdder();
+    private final LongAdder sessionsOpened = new LongAdder();
+    private final LongAdder rejectedRequests = new LongAdder();
     private final LongAdder bytesOut = new LongAdder();
 
     /**
      * Serves the hosted partitions.
      *
-     * @param metadata the newest image: only the registered boot of a broker may fetch
-     * @param maxRecords most records of one partition in one answer
-     * @param random for the numbers of sessions; used by several threads
+     * @param metadata the newest image; only the registered incarnation of a broker may fetch
+     * @param maxRecords the maximum number of records of one partition in one response
+     * @param random the source of session IDs; used by several threads
      * @param fatal called with an internal error; the broker then stops
      */
     public ReplicaSessions(
@@ -71,19 +71,19 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
 
     @Override
     public WaitingFetch fetch(ReplicaFetchCommand command, Consumer<ReplicaFetched> done) {
-        ErrorCode error = refusal(command.replica());
+        ErrorCode error = validateReplica(command.replica());
         ReplicaSession session = error == ErrorCode.NONE ? session(command) : null;
         if (session != null) {
             return session.request(command, done);
         }
-        refused.increment();
+        rejectedRequests.increment();
         done.accept(
                 ReplicaFetched.refused(
                         error == ErrorCode.NONE ? ErrorCode.FETCH_SESSION_ID_NOT_FOUND : error));
         return WaitingFetch.NOT_WAITING;
     }
 
-    private ErrorCode refusal(ReplicaIdentity replica) {
+    private ErrorCode validateReplica(ReplicaIdentity replica) {
         BrokerImage registered = metadata.get().brokers().get(replica.brokerId());
         if (registered == null) {
             return ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
@@ -95,10 +95,10 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
 
     private @Nullable ReplicaSession session(ReplicaFetchCommand command) {
         if (command.sessionEpoch() != ReplicaFetchCommand.FIRST_EPOCH) {
-            ReplicaSession present = sessions.get(command.replica().brokerId());
-            return present != null && present.isOf(command) ? present : null;
+            ReplicaSession current = sessions.get(command.replica().brokerId());
+            return current != null && current.isOf(command) ? current : null;
         }
-        begun.increment();
+        sessionsOpened.increment();
         ReplicaSession fresh =
                 new ReplicaSession(
                         command.replica(), random.nextInt(1, Integer.MAX_VALUE), context);
@@ -109,7 +109,10 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
         return fresh;
     }
 
-    /** This broker has acted on newer metadata: checks the asks that were ahead of it again. */
+    /**
+     * Called when this broker has applied newer metadata. Checks the fetches that were waiting for
+     * that metadata again.
+     */
     public void metadataActed() {
         sessions.values().forEach(ReplicaSession::metadataActed);
     }
@@ -123,10 +126,10 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
         samples.counter(
                 "mlog_replica_sessions",
                 "Fetch sessions that followers opened with this broker.",
-                (double) begun.sum());
+                (double) sessionsOpened.sum());
         samples.counter(
                 "mlog_replica_refused",
                 "Follower fetch requests that this broker rejected entirely.",
-                (double) refused.sum());
+                (double) rejectedRequests.sum());
     }
 }

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of a replica in every role: the lock, the log, the producers' sequences, the high
- * watermark and the consumers that wait for it. State of a leader or a follower alone belongs to
- * the present {@link Role}.
+ * The state that a replica has in every role: the lock, the log, the producers' sequences, the high
+ * watermark and the consumers that wait for it. State that only a leader or only a follower needs
+ * belongs to the current {@link Role}.
  *
  * <p>Guarded by the lock, except for methods marked "any thread".
  */
@@ -36,7 +36,7 @@ final class ReplicaState {
      * More waiting fetches than this are served by the timer's thread, after a short delay. Their
      * responses would otherwise hold up the producers' responses and the journal's next round.
      */
-    private static final int MOST_READERS_AT_ONCE = 64;
+    private static final int MAX_IMMEDIATE_WAKE_UPS = 64;
 
     private static final long MANY_READERS_DELAY_MS = 1;
 
@@ -48,7 +48,7 @@ final class ReplicaState {
     private final ProducerStates producers;
     private final PartitionContext context;
     private final PartitionMaintenance maintenance;
-    private final RefusalCounters refusals = new RefusalCounters();
+    private final RefusalCounters rejections = new RefusalCounters();
     private final AtomicLong lostRecords = new AtomicLong();
     private final Traffic traffic = new Traffic();
     private final TieredLog tiered = new TieredLog(this);
@@ -70,18 +70,18 @@ final class ReplicaState {
     private volatile long readableEnd;
     private volatile long stableEnd;
     private volatile long firstTransactional;
-    private volatile long toldHighWatermark = HighWatermark.UNKNOWN;
+    private volatile long publishedHighWatermark = HighWatermark.UNKNOWN;
 
     private volatile long advancedMs = Long.MIN_VALUE;
 
     /** Null until this replica first has to save its log start offset. */
     private @Nullable LogStartFlush logStartFlush;
 
-    /** Whether the metadata has all replicas in sync. */
+    /** Whether the metadata has all replicas in the ISR. */
     private boolean allInSync;
 
-    /** Whether the high watermark was ever sent to others since this replica was opened. */
-    private boolean everTold;
+    /** Whether clients or followers could see a high watermark since this replica was opened. */
+    private boolean highWatermarkWasPublished;
 
     /** The local log start offset for which consumers and followers were last woken. */
     private long announcedStart;
@@ -92,7 +92,7 @@ final class ReplicaState {
     /**
      * Begins without a leader.
      *
-     * @param storedHighWatermark the last recorded one; the log end if that is lower
+     * @param storedHighWatermark the checkpointed high watermark; capped at the log end offset
      */
     ReplicaState(
             TopicPartition name,
@@ -184,7 +184,8 @@ final class ReplicaState {
     /** Releases the lock; deferred actions wait for {@link #runDeferred}. */
     void unlock() {
         try {
-            // Retention, deletions and followers move the start. This one check covers them all.
+            // Retention, DeleteRecords and replication all advance the log start offset. This one
+            // check covers them all.
             long start = log.logStartOffset();
             if (start != announcedStart) {
                 announcedStart = start;
@@ -250,7 +251,7 @@ final class ReplicaState {
         return role;
     }
 
-    /** Takes another role, and wakes every waiting fetch: its answer may differ now. */
+    /** Takes another role, and wakes every waiting fetch, because its result may have changed. */
     void become(Role next) {
         Role before = role;
         role = next;
@@ -290,7 +291,9 @@ final class ReplicaState {
         undeletion = latest;
     }
 
-    /** Why a cluster link keeps clients from changing the log; null if none does. Any thread. */
+    /**
+     * Why a cluster link makes the log read-only for clients; null if it is writable. Any thread.
+     */
     @Nullable String readOnly() {
         return switch (link) {
             case LinkView.Writable _ -> null;
@@ -318,7 +321,7 @@ final class ReplicaState {
         allInSync = now;
     }
 
-    /** Whether the log is truncated, and the producers' state rebuilt, without the lock. */
+    /** Whether the log is being truncated, and the producer state rebuilt, without the lock. */
     boolean isCutting() {
         return role.isCutting();
     }
@@ -328,7 +331,7 @@ final class ReplicaState {
         return stopped;
     }
 
-    /** Ends serving: all waiting requests are answered with {@code message}. Idempotent. */
+    /** Stops serving, and fails all waiting requests with {@code message}. Idempotent. */
     void stop(ErrorCode error, String message) {
         if (stopped == null) {
             stopped = new Stopped(error, message);
@@ -342,13 +345,13 @@ final class ReplicaState {
     }
 
     /**
-     * The log cannot be used any more: this replica is not served until the broker is started
-     * again, and a leader hands over.
+     * Called when the log cannot be used any more. This replica is not served until the broker
+     * restarts, and a leader resigns.
      */
     void goneOffline(MlogException failure) {
-        boolean news = stopped == null;
+        boolean wasServing = stopped == null;
         stop(failure.code(), failure.reason());
-        if (news && role instanceof LeaderReplica leader) {
+        if (wasServing && role instanceof LeaderReplica leader) {
             LOG.warn("this broker can no longer lead {}: {}", name, failure.reason());
             leader.resign();
         }
@@ -362,12 +365,12 @@ final class ReplicaState {
     /** Throws unless this broker leads. Any thread. */
     void requireLeader() {
         if (!leads()) {
-            AppendOutcome.Refused refusal = refusal();
-            throw new MlogException(refusal.error(), refusal.message());
+            AppendOutcome.Refused rejection = refusal();
+            throw new MlogException(rejection.error(), rejection.message());
         }
     }
 
-    /** The leader's role, or the error for a DeleteRecords request. */
+    /** Returns the leader role, or throws the error for a DeleteRecords request. */
     LeaderReplica leaderForDeletion() {
         requireLeader();
         String readOnly = readOnly();
@@ -386,7 +389,7 @@ final class ReplicaState {
         return (LeaderReplica) role;
     }
 
-    /** The refusal for a producer here. Any thread. */
+    /** The error for a producer while this replica does not serve as the leader. Any thread. */
     AppendOutcome.Refused refusal() {
         Stopped why = stopped;
         return why == null
@@ -409,14 +412,14 @@ final class ReplicaState {
                 .formatted(name, who, now.leaderEpoch());
     }
 
-    /** The counted refusals, for {@code mlog why}. Any thread. */
+    /** The counters of rejected requests, for {@code mlog why}. Any thread. */
     RefusalCounters refusals() {
-        return refusals;
+        return rejections;
     }
 
-    /** Counts a refusal. Any thread. */
+    /** Counts a rejected request. Any thread. */
     void countRefusal(ErrorCode error, String message) {
-        refusals.note(error, message, nowMs());
+        rejections.note(error, message, nowMs());
     }
 
     /**
@@ -447,7 +450,7 @@ final class ReplicaState {
         slowDisks = next;
     }
 
-    /** The configuration in force. Any thread. */
+    /** The current configuration. Any thread. */
     PartitionSettings settings() {
         return settings;
     }
@@ -457,12 +460,15 @@ final class ReplicaState {
         changed();
     }
 
-    /** Also true while a topic that has changed to {@code flush=os} has records only in memory. */
+    /**
+     * Whether records must be flushed before they count toward the high watermark. Also true while
+     * a topic that has changed to {@code flush=os} has records only in memory.
+     */
     boolean flushesBeforeItCounts() {
         return mayBuffer() || log.hasBufferedAppends();
     }
 
-    /** Whether records that count only after a flush may stay in memory until then. */
+    /** Whether appends may stay in memory until the flush that their commit waits for. */
     boolean mayBuffer() {
         return settings.topic().flush() == Durability.GROUP;
     }
@@ -477,7 +483,7 @@ final class ReplicaState {
         WakeUps.flush(context.flusher(), maintenance);
     }
 
-    /** Has the flusher save the log start offset, unless that is durable already. */
+    /** Schedules a flush of the log start offset, unless that offset is already durable. */
     void saveLogStartSoon() {
         if (log.durableLogStartOffset() < log.logStartOffset()) {
             if (logStartFlush == null) {
@@ -487,7 +493,7 @@ final class ReplicaState {
         }
     }
 
-    /** More of the log, or its start offset, is durable: continues what waits for that. */
+    /** Called when more of the log, or its start offset, is durable. Notifies the role. */
     void flushed() {
         switch (role) {
             case LeaderReplica leader -> leader.logMoved();
@@ -534,47 +540,53 @@ final class ReplicaState {
     }
 
     /**
-     * The high watermark for answers to others: {@link HighWatermark#UNKNOWN} while they may know a
-     * higher one, from an earlier leader or from this broker before a restart (R8). Any thread.
+     * The high watermark for responses. It is {@link HighWatermark#UNKNOWN} while clients or
+     * followers may know a higher one, from an earlier leader or from this broker before a restart
+     * (R8). Any thread.
      */
     long toldHighWatermark() {
-        return toldHighWatermark;
+        return publishedHighWatermark;
     }
 
-    /** Whether the high watermark was ever sent to others since this replica was opened. */
+    /** Whether clients or followers could see a high watermark since this replica was opened. */
     boolean everTold() {
-        return everTold;
+        return highWatermarkWasPublished;
     }
 
     /**
-     * Publishes the high watermark to readers; call {@link #wakeMarkedConsumers} when that changes
-     * anything.
+     * Publishes the high watermark to readers. Call {@link #wakeMarkedConsumers} if the result is
+     * true.
      *
-     * @param known whether it may be sent to others
+     * @param known whether the high watermark may be sent to clients and followers
      * @return whether readers see a change
      */
     boolean publish(boolean known) {
         long value = highWatermark.value();
-        long told = known ? value : HighWatermark.UNKNOWN;
+        long published = known ? value : HighWatermark.UNKNOWN;
         long stable = producers.advance(value);
-        if (value == readableEnd && stable == stableEnd && told == toldHighWatermark) {
+        if (value == readableEnd && stable == stableEnd && published == publishedHighWatermark) {
             return false;
         }
         if (value > readableEnd) {
             advancedMs = context.timer().nowMs();
         }
-        everTold |= known;
+        highWatermarkWasPublished |= known;
         firstTransactional = firstTransactionalBelow(value);
         stableEnd = stable;
         readableEnd = value;
-        toldHighWatermark = told;
+        publishedHighWatermark = published;
         changed();
-        // A fetch that follows a producer's acknowledgement must find the mark.
+        // A fetch that follows a producer's acknowledgement must find the partition marked as
+        // changed.
         watchers.mark();
         return true;
     }
 
-    /** Indexes begin there for good, so it must be committed: after a cut it might be lower. */
+    /**
+     * The first transactional offset if it is committed, otherwise {@code Long.MAX_VALUE}.
+     * Transaction indexes begin permanently at that offset. An uncommitted one might be lower after
+     * a truncation.
+     */
     private long firstTransactionalBelow(long committedEnd) {
         long first = producers.firstTransactionalOffset();
         return first < committedEnd ? first : Long.MAX_VALUE;
@@ -602,10 +614,10 @@ final class ReplicaState {
         wakeMarkedConsumers();
     }
 
-    /** The same after {@link #publish}, which has marked the partition. */
+    /** As {@link #wakeConsumers}, for use after {@link #publish} has marked the partition. */
     void wakeMarkedConsumers() {
         List<Runnable> wakeUps = watchers.takeWakeUps();
-        if (wakeUps.size() > MOST_READERS_AT_ONCE && stopped == null) {
+        if (wakeUps.size() > MAX_IMMEDIATE_WAKE_UPS && stopped == null) {
             defer(() ->
                     context.timer()
                             .after(MANY_READERS_DELAY_MS, () -> wakeUps.forEach(Runnable::run)));

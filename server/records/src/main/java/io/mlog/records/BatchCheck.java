@@ -11,19 +11,20 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Checks bytes from outside before they become part of a log: that they are whole record batches v2
- * with good checksums, and that their headers have only values that a producer may write.
+ * Validates received bytes before they become part of a log. They must be whole v2 record batches
+ * with valid checksums, and their headers must have only values that a producer may write.
  *
- * <p>It reads headers and checksums only: no record is decoded and nothing is decompressed. {@link
- * RecordsCheck} checks the records, with their timestamps. Buffers are big-endian, on the heap or
- * direct; neither their bytes nor their positions change. No state: any thread.
+ * <p>This class reads only headers and checksums: no record is decoded and nothing is decompressed.
+ * {@link RecordsCheck} checks the records, with their timestamps. Buffers are big-endian, on the
+ * heap or direct; neither their bytes nor their positions change. The class is stateless, so any
+ * thread may call it.
  */
 public final class BatchCheck {
     /** Smallest value of the length field: a header without records. */
     static final int LEAST_LENGTH = SIZE - LOG_OVERHEAD;
 
     /** Bytes of the smallest record: seven varints of one byte. */
-    private static final int LEAST_RECORD_BYTES = 7;
+    private static final int MIN_RECORD_BYTES = 7;
 
     /** Attributes that have a meaning for a producer: codec and the transactional bit. */
     private static final int PRODUCER_ATTRIBUTES = 0x17;
@@ -46,13 +47,13 @@ public final class BatchCheck {
         do {
             count++;
             if (count > limits.maxBatches()) {
-                throw refuse(
+                throw error(
                         ErrorCode.INVALID_RECORD,
                         "the request has more than "
                                 + Plural.of(limits.maxBatches(), "record batch", "record batches")
                                 + " for one partition");
             }
-            one(batches, at, limits);
+            checkBatch(batches, at, limits);
             at += BatchHeader.sizeBytes(batches, at);
         } while (at < batches.limit());
         return count;
@@ -113,11 +114,11 @@ public final class BatchCheck {
         return crc.getValue();
     }
 
-    private static void one(ByteBuffer buffer, int at, BatchLimits limits) {
+    private static void checkBatch(ByteBuffer buffer, int at, BatchLimits limits) {
         sizeWithin(buffer, at, limits.maxBatchBytes());
         BatchState state = whole(buffer, at);
         if (!state.isWhole()) {
-            throw refuse(
+            throw error(
                     state instanceof BatchState.BadMagic
                             ? ErrorCode.INVALID_RECORD
                             : ErrorCode.CORRUPT_MESSAGE,
@@ -131,14 +132,14 @@ public final class BatchCheck {
         producer(buffer, at);
     }
 
-    /** Checked before the checksum, so that a batch that is refused anyway is not hashed. */
+    /** Checked before the checksum, so that no CRC is computed for an oversized batch. */
     private static void sizeWithin(ByteBuffer buffer, int at, int maxBatchBytes) {
         if (buffer.limit() - at < LOG_OVERHEAD) {
             return;
         }
         long size = (long) BatchHeader.batchLength(buffer, at) + LOG_OVERHEAD;
         if (size > maxBatchBytes) {
-            throw refuse(
+            throw error(
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "a record batch of "
                             + size
@@ -150,15 +151,15 @@ public final class BatchCheck {
 
     private static void attributes(short attributes) {
         if ((attributes & BatchHeader.CONTROL) != 0) {
-            throw refuse(ErrorCode.INVALID_RECORD, "clients may not write control batches");
+            throw error(ErrorCode.INVALID_RECORD, "clients may not write control batches");
         }
         if ((attributes & LOG_APPEND_TIME) != 0) {
-            throw refuse(
+            throw error(
                     ErrorCode.INVALID_TIMESTAMP,
                     "clients may not set the timestamp type to log append time");
         }
         if ((attributes & ~PRODUCER_ATTRIBUTES) != 0) {
-            throw refuse(
+            throw error(
                     ErrorCode.INVALID_RECORD,
                     "the record batch has unknown attributes 0x"
                             + Integer.toHexString(attributes & 0xFFFF));
@@ -170,12 +171,12 @@ public final class BatchCheck {
         int count = BatchHeader.recordCount(buffer, at);
         int lastDelta = BatchHeader.lastOffsetDelta(buffer, at);
         if (count < 1) {
-            throw refuse(
+            throw error(
                     ErrorCode.INVALID_RECORD,
                     "the record batch has an invalid record count of " + count);
         }
         if (lastDelta != count - 1) {
-            throw refuse(
+            throw error(
                     ErrorCode.INVALID_RECORD,
                     "a record batch of "
                             + Plural.of(count, "record")
@@ -187,8 +188,8 @@ public final class BatchCheck {
         int recordsBytes = BatchHeader.sizeBytes(buffer, at) - SIZE;
         if (recordsBytes == 0
                 || (BatchHeader.codecId(buffer, at) == Codec.NONE.id()
-                        && (long) count * LEAST_RECORD_BYTES > recordsBytes)) {
-            throw refuse(
+                        && (long) count * MIN_RECORD_BYTES > recordsBytes)) {
+            throw error(
                     ErrorCode.INVALID_RECORD,
                     "the record batch declares "
                             + Plural.of(count, "record")
@@ -205,14 +206,14 @@ public final class BatchCheck {
         long producerId = BatchHeader.producerId(buffer, at);
         if (producerId == BatchHeader.NO_PRODUCER_ID) {
             if (BatchHeader.transactional(buffer, at)) {
-                throw refuse(ErrorCode.INVALID_RECORD, "a transactional batch has no producer id");
+                throw error(ErrorCode.INVALID_RECORD, "a transactional batch has no producer id");
             }
             return;
         }
         short epoch = BatchHeader.producerEpoch(buffer, at);
         int sequence = BatchHeader.baseSequence(buffer, at);
         if (producerId < 0 || epoch < 0 || sequence < 0) {
-            throw refuse(
+            throw error(
                     ErrorCode.INVALID_RECORD,
                     "producer id "
                             + producerId
@@ -224,7 +225,7 @@ public final class BatchCheck {
         }
     }
 
-    private static MlogException refuse(ErrorCode code, String message) {
+    private static MlogException error(ErrorCode code, String message) {
         return new MlogException(code, message);
     }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The targets that share one round of the journal. It has no thread, so that the simulation can run
- * it too. One thread.
+ * The targets that share one round of the journal. The round has no thread of its own, so that the
+ * simulation can run it too. Used by one thread.
  */
 public final class FlushRound {
     private final JournalRound round;
@@ -17,9 +17,9 @@ public final class FlushRound {
     private boolean written;
 
     /**
-     * An empty round.
+     * Creates an empty round.
      *
-     * @param separately takes the targets that need {@link FlushTarget#flush} instead
+     * @param separately receives the targets that need {@link FlushTarget#flush} instead
      */
     public FlushRound(JournalRound round, Consumer<FlushTarget> separately) {
         this.round = round;
@@ -49,7 +49,7 @@ public final class FlushRound {
     /**
      * Makes the written round durable and notifies the targets. Blocks.
      *
-     * @param done takes each target whose flush has ended
+     * @param done receives each target whose flush has ended
      * @return how many records became durable
      */
     public long commit(Consumer<FlushTarget> done) {

@@ -8,17 +8,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flushes each partition that needs it by one {@code fdatasync} for all records appended before it
- * began: records that arrive while a partition's flush runs share the next one.
+ * Flushes each partition that needs it with one {@code fdatasync}, which covers all records
+ * appended before the flush began. Records that arrive during a partition's flush share the next
+ * one.
  *
- * <p>A few threads work side by side, so that a slow file delays only its own partition. The queue
+ * <p>A few threads work in parallel, so that a slow file delays only its own partition. The queue
  * holds every target at most once, so the number of partitions bounds it.
  */
 public final class GroupFlusher implements Flusher {
     private final LinkedBlockingQueue<Job> queue = new LinkedBlockingQueue<>();
     private final List<Thread> threads = new ArrayList<>();
     private final FlushMeter meter;
-    private final Consumer<FlushTarget> again;
+    private final Consumer<FlushTarget> requeue;
     private final Consumer<Throwable> fatal;
 
     /**
@@ -38,17 +39,18 @@ public final class GroupFlusher implements Flusher {
     }
 
     /**
-     * The same, for flushes passed on by another flusher.
+     * Starts {@code threadCount} threads for flushes that another flusher passes on.
      *
-     * @param again takes a target that needs the next flush when one has ended; null: this flusher
+     * @param requeue receives a target that needs another flush after one has ended; null to queue
+     *     the target in this flusher
      */
     GroupFlusher(
             int threadCount,
             FlushMeter meter,
-            @Nullable Consumer<FlushTarget> again,
+            @Nullable Consumer<FlushTarget> requeue,
             Consumer<Throwable> fatal) {
         this.meter = meter;
-        this.again = again == null ? this::add : again;
+        this.requeue = requeue == null ? this::add : requeue;
         this.fatal = fatal;
         for (int i = 0; i < threadCount; i++) {
             threads.add(Thread.ofPlatform().daemon().name("mlog-flusher-" + i).start(this::work));
@@ -91,7 +93,7 @@ public final class GroupFlusher implements Flusher {
         }
         meter.measure(rest == null ? target::flush : rest);
         if (target.ticket().end()) {
-            again.accept(target);
+            requeue.accept(target);
         }
     }
 

@@ -14,7 +14,7 @@ public final class JournalFlusher implements Flusher {
     private final FlushQueue queue = new FlushQueue();
     private final Journal journal;
     private final FlushMeter meter;
-    private final GroupFlusher files;
+    private final GroupFlusher segmentFlusher;
     private final Thread thread;
     private volatile boolean closing;
 
@@ -28,7 +28,7 @@ public final class JournalFlusher implements Flusher {
             Journal journal, int fileThreads, FlushMeter meter, Consumer<Throwable> fatal) {
         this.journal = journal;
         this.meter = meter;
-        this.files = new GroupFlusher(fileThreads, meter, queue::add, fatal);
+        this.segmentFlusher = new GroupFlusher(fileThreads, meter, queue::add, fatal);
         this.thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -68,7 +68,7 @@ public final class JournalFlusher implements Flusher {
     private void beginRound(FlushTarget first) {
         JournalRound round = journal.begin(queue.size() + 1);
         if (round == null) {
-            flushUnlessJournalReturns(first);
+            flushUnlessJournalHasSpace(first);
         } else {
             run(new FlushRound(round, this::flushSeparately), first);
         }
@@ -97,19 +97,20 @@ public final class JournalFlusher implements Flusher {
     }
 
     private void flushSeparately(FlushTarget target) {
-        files.takeOver(target, target::flush);
+        segmentFlusher.takeOver(target, target::flush);
     }
 
     /**
-     * The journal is usually ready again long before the file threads have worked off thousands of
-     * partitions. The remaining partitions then return to it.
+     * Flushes the target's segments, unless the journal has space again when the target's turn
+     * comes. The journal is usually ready long before the segment threads have flushed thousands of
+     * partitions. The remaining partitions then return to the journal.
      */
-    private void flushUnlessJournalReturns(FlushTarget target) {
-        boolean hadRoom = journal.hasRoom(); // Then it lacked a file descriptor.
-        files.takeOver(
+    private void flushUnlessJournalHasSpace(FlushTarget target) {
+        boolean hadSpace = journal.hasRoom(); // If so, it lacked a file descriptor.
+        segmentFlusher.takeOver(
                 target,
                 () -> {
-                    if (hadRoom || closing || !journal.hasRoom()) {
+                    if (hadSpace || closing || !journal.hasRoom()) {
                         return target.flush();
                     }
                     schedule(target);
@@ -123,6 +124,6 @@ public final class JournalFlusher implements Flusher {
         closing = true;
         queue.add(new Stop());
         Ends.await(List.of(thread));
-        files.close();
+        segmentFlusher.close();
     }
 }
