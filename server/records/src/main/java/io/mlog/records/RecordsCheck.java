@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the records inside a producer's batches before they are appended: whether they are what
- * the batch's header says, since no reader gets past records that are not; and whether their keys
- * and timestamps are what the topic takes. Compressed records are decompressed for that, and
- * nothing of them is kept. Used by one thread for one partition of a request.
+ * Validates the records inside a producer's batches before they are appended. The records must
+ * match the batch header, because no consumer can read past records that do not. Their keys and
+ * timestamps must be valid for the topic. Compressed records are decompressed for the validation,
+ * and the decompressed bytes are discarded.
+ *
+ * <p>One thread uses an instance, for one partition of a request.
  */
 public final class RecordsCheck {
-    private static final int MOST_NAMED = 1000;
+    private static final int MAX_REPORTED_RECORDS = 1000;
 
-    /** Most bytes to which a batch may decompress. */
+    /** The maximum size of a batch after decompression. */
     public static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
     private static final long NO_TIMESTAMP = -1;
@@ -26,36 +28,36 @@ public final class RecordsCheck {
     private final BatchLimits limits;
     private final boolean keyed;
     private final long nowMs;
-    private final Room room;
+    private final Room memory;
     private final List<BadRecord> bad = new ArrayList<>(0);
     private ErrorCode code = ErrorCode.NONE;
     private int count;
     private int badCount;
-    private long largestMs;
+    private long maxTimestampMs;
     private int maxRecordBytes;
 
-    private RecordsCheck(BatchLimits limits, boolean keyed, long nowMs, Room room) {
-        this.room = room;
+    private RecordsCheck(BatchLimits limits, boolean keyed, long nowMs, Room memory) {
+        this.memory = memory;
         this.limits = limits;
         this.keyed = keyed;
         this.nowMs = nowMs;
     }
 
     /**
-     * Checks batches that {@link BatchCheck#produced} has passed, between position and limit.
-     * Writes the largest timestamp into headers that do not have it, since searches by time rely on
-     * it.
+     * Validates the batches between the buffer's position and limit, which must have passed {@link
+     * BatchCheck#produced}. Corrects the maximum timestamp in each header where it is wrong,
+     * because searches by timestamp rely on it.
      *
      * @param keyed whether every record must have a key, as in a compacted topic
-     * @param nowMs the broker's clock, ms since the epoch
-     * @return the records that may not be written; empty when all may
-     * @throws MlogException INVALID_RECORD when the bytes are not the records that the header says,
-     *     MESSAGE_TOO_LARGE when they decompress to too much, UNSUPPORTED_COMPRESSION_TYPE, and as
-     *     {@link Room#take}
+     * @param nowMs the broker's clock, in ms since the epoch
+     * @return the invalid records; empty if all records are valid
+     * @throws MlogException INVALID_RECORD if the records do not match the header,
+     *     MESSAGE_TOO_LARGE if the decompressed batch is too large, UNSUPPORTED_COMPRESSION_TYPE,
+     *     and the errors of {@link Room#take}
      */
     public static Optional<BadRecords> produced(
-            ByteBuffer batches, BatchLimits limits, boolean keyed, long nowMs, Room room) {
-        RecordsCheck check = new RecordsCheck(limits, keyed, nowMs, room);
+            ByteBuffer batches, BatchLimits limits, boolean keyed, long nowMs, Room memory) {
+        RecordsCheck check = new RecordsCheck(limits, keyed, nowMs, memory);
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
@@ -67,14 +69,14 @@ public final class RecordsCheck {
     private void batch(ByteBuffer batches, int at) {
         int records = BatchHeader.recordCount(batches, at);
         long baseMs = BatchHeader.baseTimestamp(batches, at);
-        largestMs = NO_TIMESTAMP;
+        maxTimestampMs = NO_TIMESTAMP;
         maxRecordBytes =
                 BatchHeader.codecId(batches, at) == Codec.NONE.id()
                         ? Integer.MAX_VALUE
                         : limits.maxRecordBytes();
         int i = 0;
-        int most = keyed ? RewrittenBatch.MAX_DECOMPRESSED_BYTES : MAX_DECOMPRESSED_BYTES;
-        try (RecordBytes bytes = RecordBytes.of(batches, at, most, room)) {
+        int maxBytes = keyed ? RewrittenBatch.MAX_DECOMPRESSED_BYTES : MAX_DECOMPRESSED_BYTES;
+        try (RecordBytes bytes = RecordBytes.of(batches, at, maxBytes, memory)) {
             for (; i < records; i++) {
                 record(bytes, i, baseMs);
             }
@@ -92,27 +94,30 @@ public final class RecordsCheck {
                     ? new MlogException(ErrorCode.INVALID_RECORD, e.reason())
                     : e;
         }
-        if (largestMs != BatchHeader.maxTimestamp(batches, at)) {
-            BatchStamp.maxTimestamp(batches, at, largestMs);
+        if (maxTimestampMs != BatchHeader.maxTimestamp(batches, at)) {
+            BatchStamp.maxTimestamp(batches, at, maxTimestampMs);
         }
     }
 
-    /** Lengths are checked by where the record ends: a wrong one leads elsewhere or too far. */
+    /**
+     * Validates one record. A wrong field length is detected because the fields then do not end
+     * where the record ends.
+     */
     private void record(RecordBytes bytes, int index, long baseMs) {
         long length = bytes.nextVarint();
         long end = bytes.position() + length;
-        bytes.next(); // attributes, without a meaning at present
+        bytes.next(); // attributes, currently unused
         long delta = bytes.nextVarint();
         if (bytes.nextVarint() != index) {
             throw new RecordFormatException("its offset delta is not " + index);
         }
-        boolean hasKey = skipped(bytes, "key", end);
-        skipped(bytes, "value", end);
+        boolean hasKey = skipField(bytes, "key", end);
+        skipField(bytes, "value", end);
         for (long headers = bytes.nextVarint(); headers != 0; headers--) {
-            if (headers < 0 || !skipped(bytes, "header key", end)) {
+            if (headers < 0 || !skipField(bytes, "header key", end)) {
                 throw new RecordFormatException("one of its headers has no key");
             }
-            skipped(bytes, "header value", end);
+            skipField(bytes, "header value", end);
         }
         if (bytes.position() != end) {
             throw new RecordFormatException(
@@ -121,14 +126,14 @@ public final class RecordsCheck {
         }
         count++;
         if (length > maxRecordBytes) {
-            refuse(
+            reject(
                     index,
                     ErrorCode.INVALID_RECORD,
                     "it has %d bytes after decompression, more than max.decompressed.message.bytes %d"
                             .formatted(length, maxRecordBytes));
         }
         if (keyed && !hasKey) {
-            refuse(
+            reject(
                     index,
                     ErrorCode.INVALID_RECORD,
                     "it has no key, which a compacted topic requires (cleanup.policy=compact)");
@@ -136,7 +141,7 @@ public final class RecordsCheck {
         timestamp(index, baseMs, delta);
     }
 
-    private static boolean skipped(RecordBytes bytes, String field, long end) {
+    private static boolean skipField(RecordBytes bytes, String field, long end) {
         long length = bytes.nextVarint();
         if (length > end - bytes.position()) {
             throw new RecordFormatException(
@@ -151,18 +156,18 @@ public final class RecordsCheck {
 
     private void timestamp(int index, long baseMs, long delta) {
         long timestampMs = baseMs + delta;
-        boolean overflown = ((baseMs ^ timestampMs) & (delta ^ timestampMs)) < 0;
-        largestMs = Math.max(largestMs, timestampMs);
-        if (timestampMs < NO_TIMESTAMP || overflown) {
-            refuse(index, ErrorCode.INVALID_TIMESTAMP, "its timestamp is negative or too large");
+        boolean overflowed = ((baseMs ^ timestampMs) & (delta ^ timestampMs)) < 0;
+        maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
+        if (timestampMs < NO_TIMESTAMP || overflowed) {
+            reject(index, ErrorCode.INVALID_TIMESTAMP, "its timestamp is negative or too large");
         } else if (timestampMs - nowMs > limits.maxFutureMs()) {
-            refuse(
+            reject(
                     index,
                     ErrorCode.INVALID_TIMESTAMP,
                     "its timestamp %d is more than %d ms after the broker's clock %d (message.timestamp.after.max.ms)"
                             .formatted(timestampMs, limits.maxFutureMs(), nowMs));
         } else if (nowMs - timestampMs > limits.maxPastMs() && timestampMs != NO_TIMESTAMP) {
-            refuse(
+            reject(
                     index,
                     ErrorCode.INVALID_TIMESTAMP,
                     "its timestamp %d is more than %d ms before the broker's clock %d (message.timestamp.before.max.ms)"
@@ -170,13 +175,13 @@ public final class RecordsCheck {
         }
     }
 
-    private void refuse(int index, ErrorCode why, String reason) {
+    private void reject(int index, ErrorCode errorCode, String reason) {
         badCount++;
-        if (bad.size() < MOST_NAMED) {
+        if (bad.size() < MAX_REPORTED_RECORDS) {
             bad.add(new BadRecord(index, reason));
         }
         if (code != ErrorCode.INVALID_TIMESTAMP) {
-            code = why;
+            code = errorCode;
         }
     }
 

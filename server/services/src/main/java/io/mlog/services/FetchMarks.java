@@ -10,14 +10,14 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of one consumer that have to be read again, so that a fetch visits only what has
- * changed (decision 32). A mark is taken before the read, so a change during the read is not lost.
- * Guarded by its monitor, under which no other lock is taken.
+ * Marks the partitions of one consumer that must be read again, so that a fetch visits only the
+ * partitions that have changed (decision 32). A mark is removed before the read, so a change during
+ * the read is not lost. Guarded by its monitor, under which no other lock is taken.
  */
 public final class FetchMarks {
     private final List<WatchedPartition> marked = new ArrayList<>();
 
-    /** Partitions that an earlier visit left waiting for the remote store. */
+    /** Partitions that were still waiting for the remote store when an earlier fetch ended. */
     private final Set<WatchedPartition> downloading = new LinkedHashSet<>();
 
     private @Nullable Visit current;
@@ -41,10 +41,10 @@ public final class FetchMarks {
     }
 
     /**
-     * Begins a fetch. The previous one has ended or was interrupted.
+     * Begins a fetch. The previous fetch must have ended or been interrupted.
      *
-     * @param partitions those of the command, in its order
-     * @param size the number of all partitions of the consumer
+     * @param partitions the partitions of the fetch command, in the command's order
+     * @param size the total number of the consumer's partitions
      */
     public synchronized Visit begin(List<? extends WatchedPartition> partitions, int size) {
         Visit visit = new Visit(size);
@@ -53,7 +53,7 @@ public final class FetchMarks {
         return visit;
     }
 
-    /** Has a waiting fetch respond now. No lock may be held. */
+    /** Makes a waiting fetch respond now. The caller must hold no lock. */
     public void interrupt() {
         Runnable waiting;
         synchronized (this) {
@@ -65,7 +65,10 @@ public final class FetchMarks {
         }
     }
 
-    /** Like {@link #interrupt}; afterwards no fetch waits, and no partition begins a watch. */
+    /**
+     * As {@link #interrupt}. Afterwards no fetch waits, and no partition starts to watch for
+     * changes.
+     */
     public void close() {
         closed = true;
         interrupt();
@@ -82,7 +85,7 @@ public final class FetchMarks {
         }
     }
 
-    /** Marks the partition, and returns the wake-up of the waiting fetch, if there is one. */
+    /** Marks the partition, and returns the callback that wakes the waiting fetch, if any. */
     synchronized @Nullable Runnable changed(WatchedPartition partition) {
         add(partition);
         return takeWake();
@@ -95,8 +98,8 @@ public final class FetchMarks {
     }
 
     /**
-     * The partitions that one fetch reads, by index: those of its command, and then those that were
-     * marked meanwhile. Used by one thread after the other.
+     * The partitions that one fetch reads, by index: first those of the fetch command, and then
+     * those that were marked during the fetch. Used by one thread at a time.
      */
     public final class Visit {
         private final List<WatchedPartition> partitions = new ArrayList<>();
@@ -123,7 +126,8 @@ public final class FetchMarks {
         }
 
         /**
-         * Passes on each marked partition with its index. A new partition gets the next index.
+         * Passes each marked partition and its index to {@code changed}. A partition that is new to
+         * this visit gets the next index.
          *
          * @return false if the fetch was interrupted, and must not wait
          */
@@ -133,27 +137,32 @@ public final class FetchMarks {
                     return false;
                 }
                 for (WatchedPartition each : take()) {
-                    PartitionFetch wanted = each.wanted();
-                    if (wanted != null) {
+                    PartitionFetch fetch = each.wanted();
+                    if (fetch != null) {
                         if (each.index >= partitions.size()
                                 || !partition(each.index).equals(each)) {
                             append(each);
                         }
-                        changed.accept(wanted, each.index);
+                        changed.accept(fetch, each.index);
                     }
                 }
                 return true;
             }
         }
 
-        /** Marks the partitions whose downloads earlier fetches have started. */
+        /** Marks the partitions for which earlier fetches have started downloads. */
         public void markDownloads() {
             synchronized (FetchMarks.this) {
                 downloading.forEach(FetchMarks.this::add);
             }
         }
 
-        /** Has the next change run {@code wakeUp}, or returns false if there is one already. */
+        /**
+         * Registers {@code wakeUp} to run at the next change.
+         *
+         * @return false if a partition has already changed or the fetch was interrupted; nothing is
+         *     registered then
+         */
         public boolean await(Runnable wakeUp) {
             synchronized (FetchMarks.this) {
                 boolean waits = current == this && marked.isEmpty();
@@ -164,7 +173,9 @@ public final class FetchMarks {
             }
         }
 
-        /** Notes that a watched partition has the same result until it is marked. */
+        /**
+         * Notes that a read of the partition returns the same result until it is marked again.
+         */
         public void settle(int index, boolean awaitsDownload) {
             (awaitsDownload ? downloads : idle).set(index);
         }

@@ -39,15 +39,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's directory on disk: lock, identity, checkpoints and the partitions' logs.
+ * A broker's data directory: its lock, its identity, the checkpoints and the partitions' logs.
  *
- * <p>Any thread that may block; calls for one partition are the caller's to order.
+ * <p>Any thread that may block can call it. The caller must serialize the calls for one partition.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectory.class);
     public static final String LOCK = ".lock";
 
-    // With more logs than this, the index files of active segments lag by up to so many bytes.
+    // Above MANY_LOGS logs, the index files of active segments lag by up to INDEX_LAG_BYTES.
     private static final int MANY_LOGS = 500;
     private static final int INDEX_LAG_BYTES = 128 << 10;
 
@@ -72,7 +72,7 @@ public final class DataDirectory implements AutoCloseable {
     private final long bootEpoch;
     private final List<DeletedLog> deleted = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final AtomicBoolean unsound = new AtomicBoolean();
+    private final AtomicBoolean hadOfflineOrCorruptLog = new AtomicBoolean();
     private final AtomicBoolean largeSegments = new AtomicBoolean();
     private final MovedLogs changes = new MovedLogs();
     private volatile Predicate<TopicId> holds = _ -> false;
@@ -81,12 +81,15 @@ public final class DataDirectory implements AutoCloseable {
     /** Whether this process has created a log without files. Guarded by this. */
     private boolean defersFiles;
 
-    /** Of the root when it was opened, until they are read ahead; guarded by this. */
+    /** The entries of the root at startup, until {@link #readAhead} takes them. Guarded by this. */
     private List<Path> children;
 
-    private @Nullable CompletableFuture<Map<Path, FoundPartition>> ahead; // guarded by this
+    private @Nullable CompletableFuture<Map<Path, FoundPartition>> pendingReadAhead; // guarded by this
 
-    /** A log that waits for its readers; {@code directory} is null if no files are to go. */
+    /**
+     * A log that is waiting for its readers to finish. {@code directory} is null if no files are to
+     * be deleted.
+     */
     private record DeletedLog(PartitionLog log, @Nullable Path directory) {}
 
     private DataDirectory(
@@ -153,9 +156,9 @@ public final class DataDirectory implements AutoCloseable {
         }
 
         @Override
-        public void needsReplay(boolean yes) throws IOException {
+        public void needsReplay(boolean needed) throws IOException {
             synchronized (DataDirectory.this) {
-                identity = identity.withJournal(yes, defersFiles);
+                identity = identity.withJournal(needed, defersFiles);
                 metadata.save(identity);
             }
         }
@@ -178,7 +181,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** As the other {@code open}, when nothing else knows the identity of the directory. */
+    /** As the other {@code open}, for a caller that cannot recover a lost directory identity. */
     public static DataDirectory open(
             FileStore store, Path root, long marginBytes, Clock clock, RandomGenerator random)
             throws IOException {
@@ -186,14 +189,14 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Locks the directory, creating it when missing, reads what it says about itself and takes the
-     * stop marker away.
+     * Locks the directory, creates it if it is missing, reads its metadata and removes the clean
+     * shutdown marker.
      *
-     * @param lost asked when the file with the identity and its copy are missing or damaged
+     * @param lost consulted if the identity file and its copy are both missing or corrupt
      * @param marginBytes disk space that records may not use, so that the metadata log and the
-     *     brokers' own topics can be written when the disk is full
-     * @throws IOException when another broker holds it, when its format is unknown, when it cannot
-     *     be read or written; the message says what to do
+     *     internal topics can be written when the disk is full
+     * @throws IOException if another broker has locked the directory, if its format is unknown, or
+     *     if it cannot be read or written; the message says what to do
      */
     public static DataDirectory open(
             FileStore store,
@@ -212,15 +215,17 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Whose it is; empty before the first {@link #claim}. */
+    /** The cluster and node that own this directory; empty before the first {@link #claim}. */
     public synchronized Optional<DirectoryIdentity> identity() {
         return identity.claimed();
     }
 
     /**
-     * Makes the directory this node's in this cluster, durably, or checks that it is.
+     * Durably assigns the directory to this node of this cluster, or verifies the existing
+     * assignment.
      *
-     * @throws IOException when it belongs to another; the message names both
+     * @throws IOException if the directory belongs to another node or cluster; the message names
+     *     both the owner and the caller
      */
     public synchronized DirectoryIdentity claim(String clusterId, String nodeId)
             throws IOException {
@@ -228,26 +233,26 @@ public final class DataDirectory implements AutoCloseable {
         if (present.isPresent()) {
             return metadata.checkSame(present.get(), clusterId, nodeId);
         }
-        DirectoryMetadata.Identity mine =
+        DirectoryMetadata.Identity claimed =
                 new DirectoryMetadata.Identity(
                         identity.format(), identity.directoryId(), clusterId, nodeId);
-        metadata.save(mine);
-        identity = mine;
-        return new DirectoryIdentity(clusterId, nodeId, mine.directoryId());
+        metadata.save(claimed);
+        identity = claimed;
+        return new DirectoryIdentity(clusterId, nodeId, claimed.directoryId());
     }
 
-    /** Random name of this directory, made when it was first opened. */
+    /** The random ID of this directory, generated when it was first opened. */
     public synchronized String directoryId() {
         return identity.directoryId();
     }
 
-    /** Number of this life, larger than that of every earlier one. */
+    /** The epoch of this broker incarnation, which is larger than that of every earlier one. */
     public long bootEpoch() {
         return bootEpoch;
     }
 
     /**
-     * Whether the start with this boot epoch is known to have used another copy of the directory.
+     * Whether the incarnation with this epoch is known to have used another copy of the directory.
      */
     public boolean missedStart(long otherBootEpoch) {
         return previousBootEpoch > 0
@@ -256,24 +261,24 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Forgets this start, which has not registered, so that the next one gets the same result from
-     * {@link #missedStart}.
+     * Restores the previous incarnation's epoch, because this incarnation has not registered. The
+     * next start then gets the same result from {@link #missedStart}.
      */
     public void forgetStart() throws IOException {
         metadata.saveBootEpoch(previousBootEpoch);
     }
 
-    /** Whether the life before ended with {@link #closeCleanly}. */
+    /** Whether the previous incarnation ended with {@link #closeCleanly}. */
     public boolean stoppedCleanly() {
         return stoppedCleanly;
     }
 
-    /** The path given. */
+    /** The path that was passed to {@code open}. */
     public Path root() {
         return root;
     }
 
-    /** Whether partitions are here, with or without a directory. Reads none of them. */
+    /** Whether any partition exists here, with or without a directory. Reads no partition. */
     public boolean holdsPartitions() throws IOException {
         return !deferredLogs.names().isEmpty() || directories.countInUse() > 0;
     }
@@ -283,17 +288,17 @@ public final class DataDirectory implements AutoCloseable {
         return found(Runnable::run);
     }
 
-    /** The same, read by {@code readers}, in parallel if possible. */
+    /** As {@link #found()}, but reads on {@code readers}, in parallel if possible. */
     public List<FoundPartition> found(Executor readers) throws IOException {
         CompletableFuture<Map<Path, FoundPartition>> read;
         synchronized (this) {
-            read = ahead;
-            ahead = null;
+            read = pendingReadAhead;
+            pendingReadAhead = null;
         }
         List<FoundPartition> found =
                 directories.found(
                         checkpoints::partitionIn, read == null ? Map.of() : read.join(), readers);
-        // A directory that the start could not complete must not be replaced by a new log.
+        // A directory that startup could not complete must not be replaced by a new log.
         Set<PartitionName> known =
                 found.stream().map(FoundPartition::name).collect(Collectors.toSet());
         deferredLogs.names().stream()
@@ -307,7 +312,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * The empty partitions that never got files, which are not {@link #found}. The caller creates
+     * The empty partitions that never got files, which {@link #found} omits. The caller creates
      * each again, keeps it, or calls {@link #forget}.
      */
     public List<FoundPartition> withoutFiles() {
@@ -317,22 +322,22 @@ public final class DataDirectory implements AutoCloseable {
                 .toList();
     }
 
-    /** Deletes a partition that is {@link #withoutFiles}. */
+    /** Deletes a partition that {@link #withoutFiles} has returned. */
     public void forget(FoundPartition empty) {
         deferredLogs.remove(empty.name());
     }
 
     /**
-     * Begins to read what the next {@link #found} needs, before which no partition may be created
-     * or removed. Changes no file.
+     * Starts reading the partition directories for the next call of {@link #found}. No partition
+     * may be created or removed before that call. Changes no file.
      */
     public synchronized void readAhead(Executor reader) {
         List<Path> unread = children;
         children = List.of();
-        ahead = CompletableFuture.supplyAsync(() -> directories.sound(unread), reader);
+        pendingReadAhead = CompletableFuture.supplyAsync(() -> directories.sound(unread), reader);
     }
 
-    /** Renames a directory that nobody knows, so that it is neither used nor lost. */
+    /** Renames the directory of an unknown partition, so that it is neither used nor deleted. */
     public Path setAside(FoundPartition unknown) throws IOException {
         replay.abandon(unknown);
         if (deferredLogs.contains(unknown.name())) {
@@ -342,21 +347,23 @@ public final class DataDirectory implements AutoCloseable {
         return directories.setAside(unknown.directory());
     }
 
-    /** The directories that an undeletion can bring back. */
+    /** The directories that an undeletion can restore. */
     public KeptDirectories kept() {
         return kept;
     }
 
-    /** Turns logs into kept directories and back. */
+    /** Converts logs into kept directories, and kept directories into logs. */
     public KeptTransitions keptTransitions() {
         return transitions;
     }
 
-    /** Opens the logs at startup, in parallel, and waits; results are in the order wanted. */
+    /**
+     * Opens the logs in parallel at startup, and waits. The results are in the order of the input.
+     */
     public List<OpenedLog> openLogs(
-            List<LogToOpen> wanted, Executor executor, OpenProgress progress) {
+            List<LogToOpen> logs, Executor executor, OpenProgress progress) {
         List<LogOpener.Found> found =
-                wanted.stream()
+                logs.stream()
                         .map(each -> new LogOpener.Found(each, context(each.partition())))
                         .toList();
         List<OpenedLog> opened = opener.open(found, executor, progress);
@@ -370,16 +377,16 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Tries again to open a log that {@link #openLogs} could not open. */
-    public OpenedLog openAgain(LogToOpen wanted) {
+    public OpenedLog openAgain(LogToOpen log) {
         OpenedLog opened =
-                opener.openAgain(new LogOpener.Found(wanted, context(wanted.partition())));
+                opener.openAgain(new LogOpener.Found(log, context(log.partition())));
         deferredLogs.saveChanges();
         return opened;
     }
 
     /**
-     * Turns the unreadable segment of a log that is not open into a saved file. The log then opens
-     * without those records, and its repair fetches them.
+     * Renames the unreadable segment of a log that is not open, and keeps it as a saved file. The
+     * log then opens without those records, and its repair fetches them.
      */
     public void moveOutUnreadable(OpenedLog.Failed log) throws IOException {
         Path segment = log.unreadable();
@@ -414,7 +421,7 @@ public final class DataDirectory implements AutoCloseable {
                 buffers,
                 checkpoints::writeRecoveryPoints,
                 offset -> checkpoints.lowerHighWatermark(partition.name(), offset),
-                unsound,
+                hadOfflineOrCorruptLog,
                 largeSegments,
                 changes.reporter(partition.topicPartition()),
                 synced,
@@ -422,14 +429,14 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Sets which topics' logs hold the segments that leave their start. Call it before any log is
-     * opened. The test must not block.
+     * Sets the topics whose logs keep the segments that are dropped from the start of the log. Call
+     * it before any log is opened. The predicate must not block.
      */
     public void holdSegmentsOf(Predicate<TopicId> topics) {
         holds = topics;
     }
 
-    /** The logs whose start or end has moved, or that were deleted. */
+    /** The logs whose start or end offset has changed, or that were deleted. */
     public MovedLogs changes() {
         return changes;
     }
@@ -439,9 +446,12 @@ public final class DataDirectory implements AutoCloseable {
         return checkpoints.logCount();
     }
 
-    /** Whether a log was offline or damaged since the start: only then it pays to look for one. */
+    /**
+     * Whether any log has been offline or corrupt since startup. If not, callers need not search
+     * for such a log.
+     */
     public boolean hadUnsoundLog() {
-        return unsound.get();
+        return hadOfflineOrCorruptLog.get();
     }
 
     /** The sum of {@link PartitionLog#segmentHeapBytes} of all open logs. Does not block. */
@@ -457,24 +467,24 @@ public final class DataDirectory implements AutoCloseable {
      * Sets whether logs ignore segment sizes and ages below those of {@link LogConfig#DEFAULT}, so
      * that they add few segments while memory is short.
      */
-    public void useLargeSegments(boolean yes) {
-        largeSegments.set(yes);
+    public void useLargeSegments(boolean enabled) {
+        largeSegments.set(enabled);
     }
 
     /** Creates an empty log, durably. */
     public PartitionLog createLog(
             TopicPartition partition, TopicId topicId, LogConfig config, ProducerState producers)
             throws IOException {
-        NewLog wanted = new NewLog(new PartitionName(partition, topicId), config, producers);
-        createLogs(List.of(wanted), Runnable::run);
-        return wanted.log();
+        NewLog newLog = new NewLog(new PartitionName(partition, topicId), config, producers);
+        createLogs(List.of(newLog), Runnable::run);
+        return newLog.log();
     }
 
     /** Creates empty logs durably, in parallel on {@code threads}, and waits for all results. */
-    public void createLogs(List<NewLog> wanted, Executor threads) {
+    public void createLogs(List<NewLog> logs, Executor threads) {
         if (diskSpace.full()) {
-            // A new partition that has no room for its files is reported by its creation.
-            wanted.forEach(log -> log.mayDefer &= deferredLogs.contains(log.name));
+            // On a full disk, a new partition gets its files now, so its creation reports the error.
+            logs.forEach(log -> log.mayDefer &= deferredLogs.contains(log.name));
         }
         new LogCreator(
                         store,
@@ -486,7 +496,7 @@ public final class DataDirectory implements AutoCloseable {
                         deferredLogs,
                         this::beginDeferring,
                         this::context)
-                .create(wanted, threads);
+                .create(logs, threads);
     }
 
     private synchronized void beginDeferring() throws IOException {
@@ -498,12 +508,18 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Renames a log's directory out of the way, durably, and deletes it as readers let it go. */
+    /**
+     * Durably renames a log's directory for deletion, and deletes it once all readers have released
+     * the log.
+     */
     public void deleteLog(PartitionLog log) throws IOException {
         deleteLog(log, () -> directories.markDeleted(log.directory()));
     }
 
-    /** The same, but keeps the records that truncations have saved, which no new replica gets. */
+    /**
+     * As {@link #deleteLog(PartitionLog)}, but keeps the records that truncations have saved,
+     * because no new replica receives them.
+     */
     public void deleteReassignedLog(PartitionLog log) throws IOException {
         deleteLog(log, () -> directories.markReassigned(log.directory()));
     }
@@ -525,7 +541,7 @@ public final class DataDirectory implements AutoCloseable {
         reapDeleted();
     }
 
-    /** Closes a flushed log whose files stay. */
+    /** Closes a flushed log, and keeps its files. */
     private void retire(PartitionLog log) {
         changes.reporter(log.topicPartition()).run();
         log.deleted();
@@ -537,7 +553,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Gives back the disk space of deleted logs that no reader holds any more. */
+    /** Frees the disk space of the deleted logs that no reader holds any more. */
     public void reapDeleted() throws IOException {
         List<DeletedLog> closed = new ArrayList<>();
         synchronized (deleted) {
@@ -551,15 +567,19 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** High watermark of the last checkpoint, not above the log's end; the log start when none. */
+    /**
+     * The checkpointed high watermark, capped at the log end offset. Without a checkpoint, the log
+     * start offset.
+     */
     public long highWatermark(PartitionLog log) {
         return checkpoints.highWatermark(log);
     }
 
     /**
-     * What the life before promised to have of a partition: everything below its last recorded high
-     * watermark, recovery point and journal entry. 0 when nothing was recorded. A log that ends
-     * below it has lost something.
+     * The offset below which the previous incarnation guaranteed to have all records of the
+     * partition. It is the maximum of the recorded high watermark, the recovery point and the end
+     * of the last journal entry, or 0 if nothing was recorded. A truncation by an undeletion lowers
+     * it. A log that ends below this offset has lost records.
      */
     public long promisedOffset(TopicPartition partition, TopicId topicId) {
         PartitionName name = new PartitionName(partition, topicId);
@@ -573,7 +593,7 @@ public final class DataDirectory implements AutoCloseable {
         return replay.wasCorrupt();
     }
 
-    /** The files of this directory, for data beside the logs. */
+    /** The file store of this directory, for data other than the logs. */
     public FileStore files() {
         return store;
     }
@@ -583,8 +603,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes recovery points, log starts, high watermarks and indexes of all open logs. To be
-     * called each second and never on the way to an acknowledgement.
+     * Writes the recovery points, log start offsets, high watermarks and indexes of all open logs.
+     * Call it every second, and never on the path of an acknowledgement.
      */
     public void writeCheckpoints(Map<TopicPartition, Long> highWatermarks) throws IOException {
         persistIndexes(checkpoints.logs(), checkpoints.logCount());
@@ -603,23 +623,24 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * With many logs, each gets few index entries between two checkpoints, and writing them would
-     * cost more than the rest of the checkpoint. A start after a crash rebuilds what is missing.
+     * With many logs, each log gets few index entries between two checkpoints, and writing them
+     * would cost more than the rest of the checkpoint. Recovery after a crash rebuilds the missing
+     * entries.
      */
     private static void persistIndexes(Collection<PartitionLog> logs, int openLogs) {
         int lagBytes = openLogs > MANY_LOGS ? INDEX_LAG_BYTES : 0;
         logs.forEach(log -> log.persistIndexes(lagBytes));
     }
 
-    /** Writes how far logs were compacted, so that the next start need not begin anew. */
+    /** Writes the cleaner offsets, so that compaction need not start over after a restart. */
     public void writeCleanerOffsets() throws IOException {
         checkpoints.writeCleanerOffsets();
     }
 
     /**
-     * Asks the disk without writing anything that is not to be written anyway: fails once it takes
-     * nothing any more, for example since the system has made it read-only after an error. To be
-     * called each second.
+     * Checks the disk without causing additional writes. Fails if the disk no longer accepts
+     * writes, for example because the operating system has made it read-only after an error. Call
+     * it every second.
      */
     public void askDisk() throws IOException {
         store.syncDirectory(root);
@@ -629,9 +650,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes a small file anew, as it is, durably: when that fails the disk refuses every write.
+     * Durably rewrites a small file with the same content. If that fails, the disk rejects every
+     * write.
      *
-     * @throws io.mlog.storage.file.NoSpaceException when it is only full
+     * @throws io.mlog.storage.file.NoSpaceException if the disk is merely full
      */
     public void tryWriting() throws IOException {
         metadata.saveBootEpoch(bootEpoch);
@@ -642,14 +664,15 @@ public final class DataDirectory implements AutoCloseable {
         return store.isOutOfDescriptors();
     }
 
-    /** What is left of the disk. */
+    /** The free space of the disk. */
     public DiskSpace diskSpace() {
         return diskSpace;
     }
 
     /**
-     * Flushes and closes every log, removes the journal, and writes the marker that spares the next
-     * start its scan. No round or checkpoint of the journal may be running.
+     * Flushes and closes every log, removes the journal, and writes the clean shutdown marker,
+     * which lets the next start skip its scan. No round or checkpoint of the journal may be
+     * running.
      */
     public void closeCleanly(Map<TopicPartition, Long> highWatermarks) throws IOException {
         boolean clean = true;
@@ -679,7 +702,10 @@ public final class DataDirectory implements AutoCloseable {
                 >= directories.countInUse();
     }
 
-    /** Lets go of all files and the lock; without {@link #closeCleanly} the next start recovers. */
+    /**
+     * Closes all files and releases the lock. Without {@link #closeCleanly}, the next start runs
+     * recovery.
+     */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {

@@ -16,10 +16,11 @@ import java.util.function.BiFunction;
 /**
  * Creates logs durably, many at a time. The logs with deferred files share one write of {@link
  * DeferredLogs}. Any other log costs three fsyncs: its segment, its {@code partition.metadata} and
- * its directory. The logs run these in parallel, so that the file system can combine them, and
- * share one fsync of the data directory. Any thread that may block.
+ * its directory. These fsyncs run in parallel, so that the file system can combine them, and the
+ * logs share one fsync of the data directory. Any thread that may block can call it.
  *
- * @param beforeDeferring keeps releases that cannot create files from using the journal
+ * @param beforeDeferring prevents older releases, which cannot create deferred files, from
+ *     replaying the journal
  */
 record LogCreator(
         FileStore store,
@@ -31,14 +32,14 @@ record LogCreator(
         DeferredLogs deferred,
         DescriptorWait.Action<IOException> beforeDeferring,
         BiFunction<FoundPartition, FileStore, LogContext> contexts) {
-    /** Fewer logs are not worth starting threads. */
+    /** For fewer logs than this, starting threads is not worthwhile. */
     private static final int MIN_PARALLEL = 16;
 
     private interface Step {
         void run(NewLog log) throws IOException;
     }
 
-    /** Gives each log its result. A log that fails does not affect the others. */
+    /** Stores the result in each {@link NewLog}. A log that fails does not affect the others. */
     void create(List<NewLog> logs, Executor threads) {
         logs.forEach(this::begin);
         createDeferred(logs.stream().filter(log -> log.deferred != null).toList());
@@ -135,10 +136,11 @@ record LogCreator(
     }
 
     /**
-     * Removes what was made, so that the log can be created again, for example once there is space.
+     * Removes the files of a failed creation, so that the log can be created again, for example
+     * once there is disk space.
      */
-    private void undo(NewLog log, IOException why) {
-        log.failure = why;
+    private void undo(NewLog log, IOException cause) {
+        log.failure = cause;
         if (log.deferred != null) {
             deferred.remove(log.name);
             return;
@@ -146,7 +148,7 @@ record LogCreator(
         try {
             directories.undoCreation(log.directory(), log.takesOver);
         } catch (IOException e) {
-            why.addSuppressed(e);
+            cause.addSuppressed(e);
         }
     }
 }

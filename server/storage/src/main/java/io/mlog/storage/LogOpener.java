@@ -30,12 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens logs of a data directory, whose recovery is durable before anybody gets them. Any thread
- * that may block.
+ * Opens the logs of a data directory, and makes each log's recovery durable before it returns the
+ * log. Any thread that may block can call it.
  *
  * <p>An fsync flushes the disk's cache even when nothing was written, which would take most of the
- * time of a start with thousands of idle logs. It is skipped where the previous process has shown
- * that it is unnecessary ({@link io.mlog.storage.file.SyncedMark}).
+ * startup time with thousands of idle logs. The fsync is skipped where the previous process has
+ * shown that it is unnecessary ({@link io.mlog.storage.file.SyncedMark}).
  */
 final class LogOpener {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogOpener.class);
@@ -49,10 +49,10 @@ final class LogOpener {
     private final Map<PartitionName, Long> truncated = new ConcurrentHashMap<>();
 
     /**
-     * Opens nothing yet.
+     * Opens no log yet.
      *
-     * @param stoppedCleanly whether the previous process did
-     * @param wasSynced whether the previous process left its mark
+     * @param stoppedCleanly whether the previous process shut down cleanly
+     * @param wasSynced whether the previous process left a {@link io.mlog.storage.file.SyncedMark}
      */
     LogOpener(
             Checkpoints checkpoints,
@@ -69,42 +69,42 @@ final class LogOpener {
         this.wasSynced = wasSynced;
     }
 
-    /** A log that is wanted, and where it lives. */
-    record Found(LogToOpen wanted, LogContext context) {}
+    /** A log to open, and the context with its directory. */
+    record Found(LogToOpen toOpen, LogContext context) {}
 
-    /** Opens all, in parallel, and waits; results are in the order wanted. */
-    List<OpenedLog> open(List<Found> wanted, Executor executor, OpenProgress progress) {
+    /** Opens the logs in parallel, and waits. The results are in the order of the input. */
+    List<OpenedLog> open(List<Found> logs, Executor executor, OpenProgress progress) {
         AtomicInteger done = new AtomicInteger();
         return InParallel.map(
-                wanted,
+                logs,
                 next -> {
-                    OpenedLog one = open(next);
-                    progress.opened(done.incrementAndGet(), wanted.size(), one);
-                    return one;
+                    OpenedLog result = open(next);
+                    progress.opened(done.incrementAndGet(), logs.size(), result);
+                    return result;
                 },
                 executor);
     }
 
     private OpenedLog open(Found found) {
         try {
-            return DescriptorWait.call(() -> opened(found, wasSynced));
+            return DescriptorWait.call(() -> recoverLog(found, wasSynced));
         } catch (IOException e) {
-            LOGGER.error("cannot open the log in {}", found.wanted.partition().directory(), e);
-            return notOpened(found.wanted.partition(), e);
+            LOGGER.error("cannot open the log in {}", found.toOpen.partition().directory(), e);
+            return notOpened(found.toOpen.partition(), e);
         }
     }
 
-    /** Opens one by itself; a failure is not logged. */
+    /** Tries again to open a single log. A failure is not logged. */
     OpenedLog openAgain(Found found) {
         try {
-            return DescriptorWait.call(() -> opened(found, false));
+            return DescriptorWait.call(() -> recoverLog(found, false));
         } catch (IOException e) {
-            return notOpened(found.wanted.partition(), e);
+            return notOpened(found.toOpen.partition(), e);
         }
     }
 
-    private OpenedLog opened(Found found, boolean synced) throws IOException {
-        FoundPartition partition = found.wanted.partition();
+    private OpenedLog recoverLog(Found found, boolean synced) throws IOException {
+        FoundPartition partition = found.toOpen.partition();
         if (!partition.isInPlace()) {
             throw new IOException(
                     "it contains partition %s: stop the broker and rename the directory to match"
@@ -116,7 +116,7 @@ final class LogOpener {
             deferred.makeDurable(partition.name());
         }
         RecoveryPoint point = checkpoints.recoveryPoint(partition.name());
-        LogConfig config = found.wanted.config();
+        LogConfig config = found.toOpen.config();
         LogRecovery.Recovered recovered =
                 new LogRecovery(
                                 found.context,
@@ -127,16 +127,19 @@ final class LogOpener {
                         .run();
         boolean durable =
                 synced && !wasDeferred && point != null && recovered.isUnchangedSince(point);
-        PartitionLog log = log(config, found.wanted.producers(), recovered, durable);
+        PartitionLog log = buildLog(config, found.toOpen.producers(), recovered, durable);
         deferred.list().remove(partition.name());
         if (recovered.files().contains(partition.directory().resolve(KeptState.FILE))) {
-            finishReturn(found.context.store(), log, partition.name());
+            finishUndeletion(found.context.store(), log, partition.name());
         }
         return new OpenedLog.Ready(partition, log, recovered.report());
     }
 
-    /** Removes the records of a kept log that must not become visible, before any append. */
-    private void finishReturn(FileStore store, PartitionLog log, PartitionName name)
+    /**
+     * Completes an undeletion before the first append: removes the records of the kept log that
+     * must not become visible.
+     */
+    private void finishUndeletion(FileStore store, PartitionLog log, PartitionName name)
             throws IOException {
         try {
             KeptState state = KeptState.read(store, log.directory());
@@ -161,26 +164,28 @@ final class LogOpener {
         }
     }
 
-    /** The offset at which an undeletion has ended this log; the largest offset if none has. */
+    /**
+     * The offset at which an undeletion truncated this log, or {@link Long#MAX_VALUE} if none did.
+     */
     long truncatedAt(PartitionName name) {
         return truncated.getOrDefault(name, Long.MAX_VALUE);
     }
 
-    private OpenedLog.Failed notOpened(FoundPartition partition, IOException why) {
+    private OpenedLog.Failed notOpened(FoundPartition partition, IOException cause) {
         checkpoints.notOpened(partition.name());
         return new OpenedLog.Failed(
                 partition,
-                "cannot open " + partition.directory() + ": " + FileFailure.reason(why),
-                why instanceof NoSpaceException,
-                why instanceof UnreadableFileException read ? read.file() : null);
+                "cannot open " + partition.directory() + ": " + FileFailure.reason(cause),
+                cause instanceof NoSpaceException,
+                cause instanceof UnreadableFileException read ? read.file() : null);
     }
 
     /**
-     * Opens a log whose files {@link LogCreator} has written. Records that it takes over are
-     * fsynced.
+     * Opens a log whose files {@link LogCreator} has written. If the log takes over existing
+     * records, they are fsynced.
      */
     PartitionLog openNew(LogContext context, NewLog log) throws IOException {
-        return log(
+        return buildLog(
                 log.config,
                 log.producers,
                 new LogRecovery(context, log.config, null, false, 0).run(),
@@ -189,10 +194,10 @@ final class LogOpener {
 
     /** Opens a new log that has no files yet. */
     PartitionLog openDeferred(LogContext context, NewLog log) throws IOException {
-        return log(log.config, log.producers, LogRecovery.empty(context));
+        return buildLog(log.config, log.producers, LogRecovery.empty(context));
     }
 
-    private PartitionLog log(
+    private PartitionLog buildLog(
             LogConfig config,
             ProducerState producers,
             LogRecovery.Recovered recovered,
@@ -202,14 +207,14 @@ final class LogOpener {
             if (!durable) {
                 recovered.force();
             }
-            return log(config, producers, recovered);
+            return buildLog(config, producers, recovered);
         } catch (IOException | RuntimeException e) {
             recovered.segments().forEach(Segment::release);
             throw e;
         }
     }
 
-    private PartitionLog log(
+    private PartitionLog buildLog(
             LogConfig config, ProducerState producers, LogRecovery.Recovered recovered)
             throws IOException {
         LogContext context = recovered.context();

@@ -9,15 +9,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest small appends of all logs, in a ring of pages. The journal, followers and consumers
- * read them from here. A new append overwrites the oldest ones, unless a {@link BufferedFile} has
- * not written those to disk yet: the ring then grows, or rejects the append.
+ * Holds the latest small appends of all logs in a ring of pages. The journal, followers and
+ * consumers read them from here. A new append overwrites the oldest ones, unless a {@link
+ * BufferedFile} has not written those to disk yet. In that case the ring grows, or rejects the
+ * append.
  *
- * <p>An <i>address</i> counts the bytes that the ring has ever used or skipped. Any thread. A
- * reader takes no lock, but checks afterwards that its bytes were not overwritten.
+ * <p>An <i>address</i> is a position in the sequence of all bytes that the ring has ever used or
+ * skipped. Thread-safe. A reader takes no lock, but checks afterwards that its bytes were not
+ * overwritten.
  */
 public final class AppendBuffer {
-    /** In place of an address. */
+    /** Stands for no address. */
     static final long NONE = -1;
 
     /** For larger appends, a system call costs less than the additional copies. */
@@ -28,7 +30,7 @@ public final class AppendBuffer {
     private static final int SIZE = POSITION + Integer.BYTES;
     private static final int HEADER_BYTES = SIZE + Integer.BYTES;
 
-    /** The budget that the pages draw on. No method blocks. */
+    /** The memory budget from which the pages are allocated. No method blocks. */
     public interface Memory {
         /** For a broker without a budget. */
         Memory UNLIMITED =
@@ -47,12 +49,12 @@ public final class AppendBuffer {
                     }
                 };
 
-        /** Counts the bytes if they fit, and returns whether they did. */
+        /** Reserves the bytes if they fit into the budget, and returns whether they did. */
         boolean take(int bytes);
 
         void release(int bytes);
 
-        /** Whether others need some of the memory that was taken. */
+        /** Whether other users of the budget need some of the reserved memory. */
         boolean isShort();
     }
 
@@ -60,7 +62,7 @@ public final class AppendBuffer {
     private final int pageBytes;
     private final @Nullable ByteBuffer[] pages;
 
-    /** The ring keeps this many pages for readers, also when all appends are on disk. */
+    /** The ring keeps this many pages for readers, even when all appends are on disk. */
     private final int minPages;
 
     private final Memory memory;
@@ -78,10 +80,10 @@ public final class AppendBuffer {
     private long end;
     private int pageCount;
     private boolean lacksMemory;
-    private boolean watched;
+    private boolean writerIsAwake;
 
     /**
-     * Takes no memory yet, and defers no writes.
+     * Creates a buffer that holds no memory yet, and defers no writes.
      *
      * @param pageBytes rounded down to a power of two, like the number of pages
      * @param wakeUp called when {@link #oldestFiles} should be written; must not block
@@ -102,12 +104,12 @@ public final class AppendBuffer {
     // ---- files
 
     /**
-     * Copies {@code source} from index {@code from} to its limit.
+     * Copies {@code source} into the ring, from index {@code from} to its limit.
      *
-     * @param position where the bytes belong in their file
+     * @param position the position of the bytes in their file
      * @param previous the address of the append that ends at that position, or {@link #NONE}
      * @param first the file, if this is its first append that is not written to disk
-     * @return the address, or {@link #NONE} if there is no room
+     * @return the address, or {@link #NONE} if the append does not fit
      */
     long add(
             ByteBuffer source,
@@ -135,8 +137,8 @@ public final class AppendBuffer {
             end = address + HEADER_BYTES + size;
             if (first != null) {
                 unwritten.put(first, address);
-                if (!watched) {
-                    watched = true;
+                if (!writerIsAwake) {
+                    writerIsAwake = true;
                     wakeUp.run();
                 }
             }
@@ -161,7 +163,7 @@ public final class AppendBuffer {
         return true;
     }
 
-    /** Null if the ring is empty, or the page has unwritten appends. */
+    /** Returns null if the ring is empty, or if the oldest page has unwritten appends. */
     private @Nullable ByteBuffer removeOldestPage() {
         long next = start + pageBytes;
         if (pageCount == 0 || firstUnwritten() < next) {
@@ -185,11 +187,11 @@ public final class AppendBuffer {
     }
 
     /**
-     * Fills the remainder of {@code target} with a file's bytes from {@code position} on.
+     * Fills the remainder of {@code target} with a file's bytes, starting at {@code position}.
      *
      * @param last the address of the file's last append
-     * @param maxAppends how many appends to visit at most
-     * @return false if some bytes are not here; the target's position is then unchanged
+     * @param maxAppends the maximum number of appends to visit
+     * @return false if some bytes are not in the ring; the target's position is then unchanged
      */
     boolean read(long last, ByteBuffer target, int position, int maxAppends) {
         int missingEnd = position + target.remaining();
@@ -216,7 +218,7 @@ public final class AppendBuffer {
                         missingEnd - from);
                 missingEnd = from;
             }
-            // The newer appends are overwritten after this one.
+            // Newer appends are overwritten later, so they are intact if this one is.
             if (missingEnd == position && isIntact(address)) {
                 target.position(target.limit());
                 return true;
@@ -225,13 +227,13 @@ public final class AppendBuffer {
         return false;
     }
 
-    /** Whether this thread's reads at the address so far have returned the bytes of its append. */
+    /** Whether the append at this address was still intact during this thread's earlier reads. */
     private boolean isIntact(long address) {
         VarHandle.acquireFence();
         return address >= start;
     }
 
-    /** The file's appends may be overwritten. */
+    /** Notes that the file's appends may be overwritten. */
     synchronized void written(BufferedFile file) {
         unwritten.remove(file);
     }
@@ -243,8 +245,8 @@ public final class AppendBuffer {
 
     // ---- the thread that writes in the background
 
-    public void deferWrites(boolean yes) {
-        defersWrites = yes;
+    public void deferWrites(boolean enabled) {
+        defersWrites = enabled;
     }
 
     /** The files whose appends have waited longest. */
@@ -252,12 +254,12 @@ public final class AppendBuffer {
         return unwritten.keySet().stream().limit(limit).toList();
     }
 
-    /** How many files have unwritten appends. Any thread. */
+    /** The number of files with unwritten appends. Any thread may call it. */
     public synchronized int unwrittenFiles() {
         return unwritten.size();
     }
 
-    /** The size of the part that begins with the oldest unwritten append. */
+    /** The number of bytes from the oldest unwritten append to the end of the ring. */
     public synchronized long unwrittenBytes() {
         return unwritten.isEmpty() ? 0 : end - firstUnwritten();
     }
@@ -268,18 +270,24 @@ public final class AppendBuffer {
         return unwrittenBytes() > capacity / 4 * 3;
     }
 
-    /** Returns true if everything is written. The next unwritten append then causes a wake-up. */
+    /**
+     * Returns true if all appends are written. The next unwritten append then wakes the background
+     * writer.
+     */
     public synchronized boolean rest() {
-        watched = !unwritten.isEmpty();
-        return !watched;
+        writerIsAwake = !unwritten.isEmpty();
+        return !writerIsAwake;
     }
 
-    /** Changes with every append. */
+    /** The address after the last append, which changes with every append. */
     public synchronized long end() {
         return end;
     }
 
-    /** Releases the pages that only readers could use; all of them if memory is short. */
+    /**
+     * Releases the pages that only readers could use, down to {@code minPages}. If memory is short,
+     * it releases all such pages.
+     */
     public synchronized void shrink() {
         while ((pageCount > minPages || memory.isShort()) && removeOldestPage() != null) {
             memory.release(pageBytes);

@@ -10,11 +10,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment's file, whose last appends may be only in the {@link AppendBuffer}. Reads see them like
- * the rest of the file. {@link #force} covers them only after {@link #writeBuffered}.
+ * A segment's file, whose last appends may exist only in the {@link AppendBuffer}. Reads see them
+ * like the rest of the file. An fsync ({@link #force}) covers them only after {@link
+ * #writeBuffered}.
  *
- * <p>One thread appends at a time, and any thread reads or writes the buffered appends. Changes
- * hold the monitor, and reads take no lock.
+ * <p>One thread appends at a time. Any thread may read the buffered appends or write them to disk.
+ * Changes hold the monitor, and reads take no lock.
  */
 public final class BufferedFile implements StoreFile {
     /** A larger write would save little, and would delay the thread that makes it. */
@@ -30,13 +31,13 @@ public final class BufferedFile implements StoreFile {
     private volatile @Nullable AppendBuffer buffer;
 
     /** The address of the last append in the buffer. */
-    private volatile long last = NONE;
+    private volatile long lastAddress = NONE;
 
     /** The position after that append. */
     private volatile int end;
 
     /** The position of the first byte that is only in the buffer. */
-    private volatile int unwritten = ALL_WRITTEN;
+    private volatile int unwrittenPosition = ALL_WRITTEN;
 
     private volatile Runnable writer = () -> {};
     private boolean abandoned; // guarded by this
@@ -46,7 +47,7 @@ public final class BufferedFile implements StoreFile {
     }
 
     /**
-     * Appends only to the buffer, if that has room.
+     * Appends only to the buffer, if the buffer has space.
      *
      * @param position the end of the file
      * @param writer calls {@link #writeBuffered} and handles its failure
@@ -54,7 +55,7 @@ public final class BufferedFile implements StoreFile {
      */
     public synchronized boolean defer(
             AppendBuffer shared, ByteBuffer source, int position, Runnable writer) {
-        boolean first = unwritten == ALL_WRITTEN;
+        boolean first = unwrittenPosition == ALL_WRITTEN;
         if (abandoned
                 || !shared.defersWrites()
                 || !copy(shared, source, source.position(), position, first)) {
@@ -62,13 +63,16 @@ public final class BufferedFile implements StoreFile {
         }
         if (first) {
             this.writer = writer;
-            unwritten = position;
+            unwrittenPosition = position;
         }
         source.position(source.limit());
         return true;
     }
 
-    /** Keeps an append that was just written for readers, from index {@code from} of the source. */
+    /**
+     * Caches for readers an append that was just written to the file. The append starts at index
+     * {@code from} of the source.
+     */
     public synchronized void remember(
             AppendBuffer shared, ByteBuffer source, int from, int position) {
         var _ = copy(shared, source, from, position, false);
@@ -76,53 +80,56 @@ public final class BufferedFile implements StoreFile {
 
     private boolean copy(
             AppendBuffer shared, ByteBuffer source, int from, int position, boolean first) {
-        long previous = position == end ? last : NONE;
+        long previous = position == end ? lastAddress : NONE;
         long address = shared.add(source, from, position, previous, first ? this : null);
         if (address == NONE) {
             return false;
         }
         if (previous == NONE) {
-            buffer = shared; // A data directory has only one.
+            buffer = shared; // A data directory has only one buffer.
         }
-        last = address;
+        lastAddress = address;
         end = position + source.limit() - from;
         return true;
     }
 
     public boolean hasUnwritten() {
-        return unwritten != ALL_WRITTEN;
+        return unwrittenPosition != ALL_WRITTEN;
     }
 
     /** Whether the buffered appends are enough for one large write. */
     public boolean isDue() {
-        return end - unwritten >= MAX_UNWRITTEN_BYTES;
+        return end - unwrittenPosition >= MAX_UNWRITTEN_BYTES;
     }
 
     /** Writes the buffered appends. After a failure they stay buffered. */
     public synchronized void writeBuffered() throws IOException {
-        int from = unwritten;
+        int from = unwrittenPosition;
         if (from != ALL_WRITTEN) {
             ByteBuffer bytes = ByteBuffer.allocate(end - from);
-            if (!buffer().read(last, bytes, from, Integer.MAX_VALUE)) {
-                throw new ClosedChannelException(); // It was abandoned.
+            if (!buffer().read(lastAddress, bytes, from, Integer.MAX_VALUE)) {
+                throw new ClosedChannelException(); // The file was abandoned.
             }
             file.write(bytes.flip(), from);
-            unwritten = ALL_WRITTEN;
+            unwrittenPosition = ALL_WRITTEN;
             buffer().written(this);
         }
     }
 
-    /** Has the file's log write the buffered appends; returns whether that has succeeded. */
+    /** Writes the buffered appends through the file's log, and returns whether that succeeded. */
     public boolean tryWriteBuffered() {
-        int before = unwritten;
+        int before = unwrittenPosition;
         if (before == ALL_WRITTEN) {
             return true;
         }
         writer.run();
-        return unwritten != before;
+        return unwrittenPosition != before;
     }
 
-    /** Frees the buffered appends of a log that is offline or closed. Only the journal has them. */
+    /**
+     * Frees the buffered appends of a log that is offline or closed. Afterwards only the journal
+     * has them.
+     */
     public synchronized void abandon() {
         abandoned = true;
         if (hasUnwritten()) {
@@ -136,15 +143,18 @@ public final class BufferedFile implements StoreFile {
 
     /** Fills {@code target} from memory; returns false if the caller must {@link #read} instead. */
     public boolean readRecent(ByteBuffer target, int position) {
-        long address = last;
+        long address = lastAddress;
         return address != NONE && buffer().read(address, target, position, MAX_VISITED_APPENDS);
     }
 
-    /** Reads everything that is written from the file, so that checks see what the disk has. */
+    /**
+     * Reads from the file all bytes that were written to it, even if the buffer still has them, so
+     * that checksum verification sees what is on disk.
+     */
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
         while (true) {
-            int from = unwritten;
+            int from = unwrittenPosition;
             int upTo = (int) Math.min(end, position + target.remaining());
             if (upTo <= Math.max(from, position)) {
                 return file.read(target, position);
@@ -153,14 +163,14 @@ public final class BufferedFile implements StoreFile {
             int size = (int) (upTo - position);
             int onDisk = (int) Math.max(0, from - position);
             ByteBuffer rest = target.slice(at + onDisk, size - onDisk);
-            if (buffer().read(last, rest, upTo - rest.remaining(), Integer.MAX_VALUE)) {
+            if (buffer().read(lastAddress, rest, upTo - rest.remaining(), Integer.MAX_VALUE)) {
                 int read = onDisk == 0 ? 0 : file.read(target.slice(at, onDisk), position);
                 int count = read < onDisk ? read : size;
                 target.position(at + count);
                 return count;
             }
-            if (unwritten == from) {
-                throw new ClosedChannelException(); // It was abandoned.
+            if (unwrittenPosition == from) {
+                throw new ClosedChannelException(); // The file was abandoned.
             }
         }
     }
@@ -182,7 +192,7 @@ public final class BufferedFile implements StoreFile {
     public synchronized void truncate(long size) throws IOException {
         if (size < end) {
             writeBuffered();
-            last = NONE;
+            lastAddress = NONE;
             end = 0;
         }
         file.truncate(size);
@@ -206,13 +216,16 @@ public final class BufferedFile implements StoreFile {
 
     @Override
     public boolean isInMemory(long position, int bytes) throws IOException {
-        int onDisk = (int) Math.min(bytes, unwritten - position);
+        int onDisk = (int) Math.min(bytes, unwrittenPosition - position);
         return onDisk <= 0 || file.isInMemory(position, onDisk);
     }
 
-    /** As {@link #channel()}, for a reader of the bytes before {@code upTo}. May write them. */
+    /**
+     * As {@link #channel()}, for a reader of the bytes before {@code upTo}. If some of them are
+     * only in the buffer, it first writes the buffered appends.
+     */
     public @Nullable FileChannel channel(int upTo) {
-        return upTo <= unwritten || tryWriteBuffered() ? file.channel() : null;
+        return upTo <= unwrittenPosition || tryWriteBuffered() ? file.channel() : null;
     }
 
     @Override

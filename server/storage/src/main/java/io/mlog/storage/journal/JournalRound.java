@@ -10,16 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries that one write and one fsync make durable. The batches come from {@link AppendBuffer}
- * or from the segments' page cache, so an append never waits for the journal.
+ * The journal entries that one write and one fsync make durable. The batches come from the {@link
+ * AppendBuffer} or from the segments' page cache, so an append never waits for the journal.
  *
- * <p>One thread. A round with entries must be written and forced before the next round begins.
+ * <p>Used by one thread. A round with entries must be written and fsynced before the next round
+ * begins.
  */
 public final class JournalRound {
     private static final Logger LOG = LoggerFactory.getLogger(JournalRound.class);
 
     /**
-     * An fsync of its own costs a log about as much as writing this many bytes a second time. The
+     * A separate fsync of a log costs about as much as writing this many bytes a second time. The
      * limit grows with the number of waiting logs, because their fsyncs would queue up.
      */
     private static final int BYPASS_BYTES_PER_LOG = 32 << 10;
@@ -75,7 +76,7 @@ public final class JournalRound {
         }
         ByteBuffer batches = buffer.slice(at, sizeBytes);
         try {
-            // After a failed writeback, the page cache can return other bytes than were appended.
+            // After a failed writeback, the page cache can return bytes that were not appended.
             // The fsync of the segment then reports the failure.
             if (!segment.readRecent(batches, position)
                     && (segment.read(batches, position) != sizeBytes
@@ -94,7 +95,10 @@ public final class JournalRound {
         return true;
     }
 
-    /** A record that the disk has no space for must not be acknowledged. Measured once. */
+    /**
+     * A record for which the disk has no space must not be acknowledged. The space is measured once
+     * per round.
+     */
     private boolean hasSpaceForBuffer() {
         if (hasSpaceForBuffer == null) {
             hasSpaceForBuffer = journal.hasSpaceForBuffer();
@@ -127,7 +131,7 @@ public final class JournalRound {
     public boolean force() {
         try {
             ring.force();
-            // A journal that was given up meanwhile may have been removed without these entries.
+            // A journal that was abandoned meanwhile may have been removed without these entries.
             return journal.ring() == ring;
         } catch (IOException e) {
             journal.failed(ring, e);

@@ -8,13 +8,16 @@ import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.Segment;
 import java.nio.ByteBuffer;
 
-/** Batches copied from a leader's log with their offsets and epochs, about to be appended. */
+/**
+ * Validates and splits the batches that a follower has fetched from the leader, before they are
+ * appended with their offsets and leader epochs.
+ */
 final class CopiedBatches {
     private CopiedBatches() {}
 
     /**
-     * Refuses batches that do not continue the log: cut batches, offsets that do not follow its
-     * end, epochs below its latest.
+     * Rejects batches that do not continue the log: an incomplete batch, a base offset that does
+     * not follow the preceding offset, or a leader epoch below the latest one.
      */
     static void check(ByteBuffer batches, TopicPartition target, long endOffset, int latestEpoch) {
         BatchRun.of(batches, target);
@@ -24,27 +27,30 @@ final class CopiedBatches {
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
             long base = BatchHeader.baseOffset(batches, at);
-            int own = BatchHeader.leaderEpoch(batches, at);
-            if (base != offset || own < epoch) {
+            int batchEpoch = BatchHeader.leaderEpoch(batches, at);
+            if (base != offset || batchEpoch < epoch) {
                 throw new MlogException(
                         ErrorCode.CORRUPT_MESSAGE,
                         "a batch replicated to %s begins at offset %d in leader epoch %d, but the log ends at offset %d in epoch %d"
-                                .formatted(target, base, own, offset, epoch));
+                                .formatted(target, base, batchEpoch, offset, epoch));
             }
             offset = BatchHeader.lastOffset(batches, at) + 1;
-            epoch = own;
+            epoch = batchEpoch;
         }
     }
 
-    /** End of the batches that still fit into {@code segment}; at least one always does. */
+    /**
+     * The buffer index after the last batch that fits into {@code segment}. The first batch is
+     * always included.
+     */
     static int fitting(ByteBuffer batches, Segment segment, int segmentBytes) {
         int first = batches.position();
-        long room = segmentBytes - (long) segment.end().position();
+        long remainingBytes = segmentBytes - (long) segment.end().position();
         int to = first + BatchHeader.sizeBytes(batches, first);
         while (to < batches.limit()) {
             int next = to + BatchHeader.sizeBytes(batches, to);
-            long relative = BatchHeader.lastOffset(batches, to) + 1 - segment.baseOffset();
-            if (next - first > room || relative > Integer.MAX_VALUE) {
+            long relativeOffset = BatchHeader.lastOffset(batches, to) + 1 - segment.baseOffset();
+            if (next - first > remainingBytes || relativeOffset > Integer.MAX_VALUE) {
                 return to;
             }
             to = next;
@@ -52,7 +58,7 @@ final class CopiedBatches {
         return to;
     }
 
-    /** Adds the epochs that begin in the batches. */
+    /** Adds the leader epochs that begin in the batches. */
     static LeaderEpochs epochs(LeaderEpochs before, ByteBuffer batches) {
         LeaderEpochs epochs = before;
         for (int at = batches.position();

@@ -17,11 +17,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a log to the journal, and knows how far the journal has made the log durable beyond the
+ * Connects a log to the journal, and tracks how far the journal has made the log durable beyond the
  * flushed part of its segments.
  *
- * <p>An entry always continues the durable part of the log, so a replay never leaves a gap. Its
- * segment's file is durable, unless it is among a new log's deferred files. Any thread.
+ * <p>An entry always continues the durable part of the log, so a replay never leaves a gap. The
+ * file of the entry's segment is durable, unless it is among a new log's deferred files.
+ * Thread-safe.
  */
 final class JournalLink implements JournaledLog {
     private final LogState log;
@@ -38,10 +39,13 @@ final class JournalLink implements JournaledLog {
     private volatile boolean deleted;
     private boolean paused; // guarded by this
 
-    /** Rises when entries are discarded, so that their rounds no longer count. Guarded by this. */
+    /**
+     * Incremented when entries are discarded, so that the completion of their rounds is ignored.
+     * Guarded by this.
+     */
     private int generation;
 
-    /** Whether a round has taken an entry. */
+    /** Whether an entry of this log has ever been added to a round. */
     private volatile boolean used;
 
     JournalLink(LogState log, LogFlush flush, Journal journal) {
@@ -59,14 +63,14 @@ final class JournalLink implements JournaledLog {
 
     /** The end of the part that survives a power loss, in the segments or in the journal. */
     LogPosition durable() {
-        // Read first: it is cleared only after the flushed position has passed it.
+        // Read journaled first: it is cleared only after the flushed position has passed it.
         LogPosition entries = journaled;
         LogPosition segments = flush.acknowledgeable();
         return entries != null && entries.offset() > segments.offset() ? entries : segments;
     }
 
     /**
-     * Appends to the active segment without writing to its file. The log's writer.
+     * Appends to the active segment without writing to its file. Only the log's writer calls it.
      *
      * @return false if nothing was appended
      */
@@ -81,8 +85,9 @@ final class JournalLink implements JournaledLog {
     }
 
     /**
-     * Takes note of a written append, from index {@code first} of the batches. A log that does not
-     * use the journal copies nothing. The log's writer.
+     * Caches in the append buffer an append that was written to the file, and that starts at index
+     * {@code first} of the batches. A log that does not use the journal copies nothing. Only the
+     * log's writer calls it.
      */
     void appended(Segment active, ByteBuffer batches, int first) {
         AppendBuffer buffer = used ? journal.buffer() : null;
@@ -132,21 +137,21 @@ final class JournalLink implements JournaledLog {
         if (SegmentWriteback.isDue(active, from.position(), end.position())) {
             journal.wantsWriteback(this);
         }
-        int added = generation;
-        return () -> reached(to, added);
+        int entryGeneration = generation;
+        return () -> onEntryDurable(to, entryGeneration);
     }
 
     /**
-     * Whether the log has entries, and the durable ones end before {@code offset}. A later entry
-     * reaches at least the present log end offset.
+     * Whether the log has journal entries, and the durable ones end before {@code offset}. A later
+     * entry reaches at least the current log end offset.
      */
     synchronized boolean entriesEndBefore(long offset) {
         LogPosition end = journaled;
         return journal.hasEntries(name) && (end == null || end.offset() < offset);
     }
 
-    private synchronized void reached(LogPosition end, int generationOfEntry) {
-        if (generationOfEntry == generation) {
+    private synchronized void onEntryDurable(LogPosition end, int entryGeneration) {
+        if (entryGeneration == generation) {
             journaled = end;
         }
     }
@@ -168,26 +173,26 @@ final class JournalLink implements JournaledLog {
         return SegmentWriteback.start(log.segments().active(), toEnd);
     }
 
-    /** The log's directory is durably deleted, so the log needs its entries no longer. */
+    /** Notes that the log's directory is durably deleted, so its entries are no longer needed. */
     void deleted() {
         deleted = true;
     }
 
     /**
      * Runs a change after which a replay of the log's entries would be wrong: a truncation or the
-     * replacement of segments. First flushes the segments and discards the entries. No flush and no
-     * round takes the log meanwhile.
+     * replacement of segments. First flushes the segments and discards the entries. Meanwhile, no
+     * other flush runs and no round takes entries from the log.
      *
      * @throws MlogException DISK_FULL: nothing was changed
      */
     void withoutEntries(LogFlush.Action change) throws IOException {
         flush.exclusively(() -> {
-            pause(true);
+            setPaused(true);
             try {
                 discardEntries();
                 change.run();
             } finally {
-                pause(false);
+                setPaused(false);
             }
         });
     }
@@ -208,7 +213,7 @@ final class JournalLink implements JournaledLog {
         }
     }
 
-    private synchronized void pause(boolean yes) {
-        paused = yes;
+    private synchronized void setPaused(boolean value) {
+        paused = value;
     }
 }

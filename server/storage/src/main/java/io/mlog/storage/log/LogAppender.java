@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Adds batches at the end of a log: a leader's batches get their offsets here, and batches copied
- * from a leader's log keep theirs. Owned by the log's writer.
+ * Appends batches to a log. On the leader, the batches get their offsets here. On a follower, the
+ * fetched batches keep the leader's offsets. Owned by the log's writer, which is the thread that
+ * holds the partition lock.
  */
 final class LogAppender {
     private final LogState log;
@@ -61,7 +62,7 @@ final class LogAppender {
                             + " after an append in epoch "
                             + before.latest());
         }
-        takeSpace(batches, nowMs);
+        reserveDiskSpace(batches, nowMs);
         Segment active = activeFor(run.sizeBytes(), log.endOffset() + run.offsets(), nowMs);
         long baseOffset = active.end().offset();
         run.assign(batches, baseOffset, leaderEpoch);
@@ -71,11 +72,14 @@ final class LogAppender {
         return baseOffset;
     }
 
-    /** Each piece is added to the producer state before the next one is written. */
+    /**
+     * Appends a follower's batches in chunks that each fit into a segment. Each chunk is added to
+     * the producer state before the next one is written.
+     */
     void appendCopied(ByteBuffer batches, long nowMs, boolean mayBuffer) {
         log.health().check();
         CopiedBatches.check(batches, log.topicPartition(), log.endOffset(), log.epochs().latest());
-        takeSpace(batches, nowMs);
+        reserveDiskSpace(batches, nowMs);
         int limit = batches.limit();
         while (batches.position() < limit) {
             int first = batches.position();
@@ -94,14 +98,14 @@ final class LogAppender {
         }
     }
 
-    /** Closes the active segment, when it has records, and starts another. */
+    /** Rolls a new segment, unless the active segment is empty. */
     void roll() {
         if (log.segments().active().end().position() > 0) {
             rollActive();
         }
     }
 
-    private void takeSpace(ByteBuffer batches, long nowMs) {
+    private void reserveDiskSpace(ByteBuffer batches, long nowMs) {
         DiskShare share = areMarkers(batches) ? log.disk().forMarkers() : log.disk();
         if (!share.take(batches.remaining(), nowMs)) {
             throw share.refusal();
@@ -116,14 +120,17 @@ final class LogAppender {
         return at == batches.limit();
     }
 
-    /** The segment that takes {@code bytes} more, up to {@code endOffset}. */
+    /**
+     * Returns the segment for an append of {@code bytes} that ends at {@code endOffset}. Rolls a
+     * new segment if necessary.
+     */
     private Segment activeFor(int bytes, long endOffset, long nowMs) {
         Segment active = log.segments().active();
         BatchBoundary end = active.end();
         boolean tooLarge =
                 (long) end.position() + bytes > segmentBytes() || active.transactions().isFull();
-        boolean tooFar = endOffset - active.baseOffset() > Integer.MAX_VALUE;
-        if (end.position() > 0 && (tooLarge || tooFar || isTooOld(active, nowMs))) {
+        boolean offsetOverflows = endOffset - active.baseOffset() > Integer.MAX_VALUE;
+        if (end.position() > 0 && (tooLarge || offsetOverflows || isTooOld(active, nowMs))) {
             rollActive();
         }
         return log.segments().active();
@@ -131,15 +138,15 @@ final class LogAppender {
 
     /** Whether the segment, which is not empty, has reached {@code segment.ms}. */
     boolean isTooOld(Segment active, long nowMs) {
-        long number = active.baseOffset() + ((long) log.topicPartition().hashCode() << 32);
+        long jitterSeed = active.baseOffset() + ((long) log.topicPartition().hashCode() << 32);
         long ageMs = nowMs - active.firstAppendMs();
-        return ageMs >= config.segmentMs(number)
+        return ageMs >= config.segmentMs(jitterSeed)
                 && (!log.context().largeSegments().get() || ageMs >= LogConfig.DEFAULT.segmentMs());
     }
 
     private int segmentBytes() {
-        int least = log.context().largeSegments().get() ? LogConfig.DEFAULT.segmentBytes() : 0;
-        return log.disk().segmentBytes(Math.max(least, config.segmentBytes()));
+        int minBytes = log.context().largeSegments().get() ? LogConfig.DEFAULT.segmentBytes() : 0;
+        return log.disk().segmentBytes(Math.max(minBytes, config.segmentBytes()));
     }
 
     private void rollActive() {

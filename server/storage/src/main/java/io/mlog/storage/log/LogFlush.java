@@ -24,10 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the segments of a log durable while appends continue, and knows the flushed position. The
- * journal can make further records durable ({@link JournalLink}). One flush at a time; a truncation
- * waits for the flush in progress and holds {@link #exclusively the same lock}, so no flush that
- * began earlier can report truncated records as durable.
+ * Makes the segments of a log durable while appends continue, and tracks the flushed position. The
+ * journal can make further records durable ({@link JournalLink}).
+ *
+ * <p>One flush runs at a time. A truncation waits for the flush in progress and holds {@link
+ * #exclusively the same lock}, so no flush that began earlier can report truncated records as
+ * durable.
  */
 final class LogFlush {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogFlush.class);
@@ -39,7 +41,7 @@ final class LogFlush {
 
     private final ProducerSnapshots snapshots;
     private volatile LogPosition flushed;
-    private final AtomicBoolean namesDirty = new AtomicBoolean();
+    private final AtomicBoolean directoryDirty = new AtomicBoolean();
     private volatile LeaderEpochs savedEpochs;
     private volatile boolean epochsAreSaved;
 
@@ -48,12 +50,15 @@ final class LogFlush {
 
     private volatile LongPredicate entriesEndBefore = _ -> false;
 
-    /** Replaces the flushed position for acknowledgements while the deferred files are listed. */
-    private volatile @Nullable LogPosition heldBack;
+    /**
+     * Replaces the flushed position for acknowledgements while the log is in the list of deferred
+     * logs.
+     */
+    private volatile @Nullable LogPosition acknowledgeLimit;
 
     /**
-     * @param flushed end of the part that recovery made durable
-     * @param savedEpochs the epochs in the epochs file
+     * @param flushed the end of the part that recovery made durable
+     * @param savedEpochs the leader epochs in the epochs file
      */
     LogFlush(
             LogState log,
@@ -68,7 +73,9 @@ final class LogFlush {
         this.deferred = log.context().deferredFiles();
     }
 
-    /** Sets the test of whether the log has journal entries, and they end before an offset. */
+    /**
+     * Sets the predicate for whether the log has journal entries that end before a given offset.
+     */
     void compareWithEntries(LongPredicate endBefore) {
         entriesEndBefore = endBefore;
     }
@@ -80,26 +87,26 @@ final class LogFlush {
 
     /**
      * Makes deferred files durable. A replay that creates the files again restores only the
-     * journal's entries. So it must be ruled out before records beyond these entries, up to {@code
-     * endOffset}, count as durable.
+     * journal's entries. Such a replay must therefore be ruled out before the records after these
+     * entries, up to {@code endOffset}, count as durable.
      */
-    private void settleFiles(long endOffset) throws IOException {
+    private void makeDeferredFilesDurable(long endOffset) throws IOException {
         if (deferred != null) {
             deferred.makeDurable();
-            if (heldBack == null && deferred.isListed() && entriesEndBefore.test(endOffset)) {
-                heldBack = flushed;
+            if (acknowledgeLimit == null && deferred.isListed() && entriesEndBefore.test(endOffset)) {
+                acknowledgeLimit = flushed;
             }
         }
     }
 
-    /** Lets all flushed records count as durable; the caller holds the lock. */
-    private void releaseHeldBack() {
-        if (heldBack == null || deferred == null) {
+    /** Lets all flushed records count as durable. The caller holds the lock. */
+    private void removeAcknowledgeLimit() {
+        if (acknowledgeLimit == null || deferred == null) {
             return;
         }
         try {
             deferred.withdraw();
-            heldBack = null;
+            acknowledgeLimit = null;
         } catch (NoSpaceException e) {
             throw log.disk().exhausted();
         } catch (NoDescriptorException e) {
@@ -112,24 +119,24 @@ final class LogFlush {
     /** The part of the {@link #flushed} records that may be acknowledged. */
     LogPosition acknowledgeable() {
         LogPosition position = flushed; // Read first, because a flush sets it last.
-        LogPosition limit = heldBack;
+        LogPosition limit = acknowledgeLimit;
         if (limit == null || deferred == null) {
             return position;
         }
         if (deferred.isListed()) {
             return limit;
         }
-        heldBack = null; // A log is never listed again.
+        acknowledgeLimit = null; // A log is never listed again.
         return position;
     }
 
     /**
-     * To be called before a truncation, which writes a recovery point; the caller holds the lock.
+     * Must be called before a truncation, which writes a recovery point. The caller holds the lock.
      *
      * @throws io.mlog.model.MlogException DISK_FULL
      */
     void beforeTruncation() throws IOException {
-        releaseHeldBack();
+        removeAcknowledgeLimit();
         try {
             if (deferred != null) {
                 deferred.makeDurable();
@@ -140,8 +147,8 @@ final class LogFlush {
     }
 
     /**
-     * Ensures that no replay creates the first segment again after its deletion: recovery would
-     * remove the later segments if a gap preceded them. Blocks at most once in the life of a log.
+     * Ensures that no replay creates the first segment again after its deletion, because recovery
+     * would remove the later segments if a gap preceded them. Blocks at most once per log.
      */
     void beforeDroppingFirstSegment() throws IOException {
         if (deferred != null && deferred.isListed() && entriesEndBefore.test(Long.MAX_VALUE)) {
@@ -155,16 +162,16 @@ final class LogFlush {
     }
 
     /**
-     * Whether the epochs file covers all flushed records. It does, except after a recovery on a
+     * Whether the epochs file covers all flushed records. This is false only after a recovery on a
      * full disk, until there is space. A recovery point beyond the file's last epoch would make the
-     * next start treat good batches as damaged.
+     * next start treat valid batches as corrupt.
      */
     boolean epochsAreSaved() {
         return epochsAreSaved;
     }
 
     /**
-     * Saves the epochs that recovery could not; the caller holds the lock.
+     * Saves the leader epochs that recovery could not save. The caller holds the lock.
      *
      * @throws MlogException DISK_FULL, STORAGE_ERROR
      */
@@ -179,9 +186,12 @@ final class LogFlush {
         return savedEpochs.latest() != log.epochs().latest();
     }
 
-    /** A file of the log was created, renamed or deleted. */
+    /**
+     * Notes that a file of the log was created, renamed or deleted, so that the next flush fsyncs
+     * the directory.
+     */
     void namesChanged() {
-        namesDirty.set(true);
+        directoryDirty.set(true);
     }
 
     /** An action that runs while no flush is in progress. */
@@ -190,7 +200,7 @@ final class LogFlush {
         void run() throws IOException;
     }
 
-    /** Runs while no flush is in progress. */
+    /** Runs the action while no flush is in progress. */
     void exclusively(Action action) throws IOException {
         lock.lock();
         try {
@@ -200,7 +210,10 @@ final class LogFlush {
         }
     }
 
-    /** Nothing above {@code point} counts as durable any more; the caller holds the lock. */
+    /**
+     * Lowers the flushed position, so that nothing above {@code point} counts as durable. The
+     * caller holds the lock.
+     */
     void lowerTo(LogPosition point) {
         if (!lock.isHeldByCurrentThread()) {
             throw new IllegalStateException(
@@ -212,8 +225,8 @@ final class LogFlush {
     }
 
     /**
-     * Everything below {@code point} counts as durable: the log restarts there, or its truncation
-     * failed; the caller holds the lock.
+     * Sets the flushed position, so that everything below {@code point} counts as durable. Called
+     * when the log restarts there, or when its truncation has failed. The caller holds the lock.
      */
     void restartAt(LogPosition point) {
         if (!lock.isHeldByCurrentThread()) {
@@ -227,7 +240,7 @@ final class LogFlush {
         lock.lock();
         try {
             long offset = flushForCheckpoint();
-            releaseHeldBack();
+            removeAcknowledgeLimit();
             return offset;
         } finally {
             lock.unlock();
@@ -245,14 +258,14 @@ final class LogFlush {
             if (!hasDurableFiles() && log.endOffset() == 0) {
                 return 0;
             }
-            boolean syncsNames = namesDirty.getAndSet(false);
-            if (syncsNames) {
+            boolean syncsDirectory = directoryDirty.getAndSet(false);
+            if (syncsDirectory) {
                 changeSnapshots(snapshots::deleteReplaced);
                 log.markFirstSegment();
             }
-            FlushPlan plan = FlushPlan.of(log, syncsNames, flushed.segmentBase());
+            FlushPlan plan = FlushPlan.of(log, syncsDirectory, flushed.segmentBase());
             if (plan.hasFiles() || plan.epochs() != savedEpochs) {
-                force(plan);
+                fsync(plan);
                 saveEpochs(plan.epochs());
                 flushed = plan.done();
             }
@@ -279,7 +292,9 @@ final class LogFlush {
         }
     }
 
-    /** Checks the small files that only a start reads, and replaces those that are corrupt. */
+    /**
+     * Checks the small files that are read only at startup, and replaces those that are corrupt.
+     */
     void scrubFiles() {
         if ((deferred != null && deferred.isAbsent()) || !lock.tryLock()) {
             return;
@@ -316,31 +331,31 @@ final class LogFlush {
         }
     }
 
-    private void force(FlushPlan plan) {
+    private void fsync(FlushPlan plan) {
         try {
-            log.writeBuffered(); // After the plan was made, so that all of its bytes are written.
+            log.writeBuffered(); // Runs after planning, so that all planned bytes are written.
             plan.force(log.context());
-            settleFiles(plan.endOffset());
+            makeDeferredFilesDurable(plan.endOffset());
         } catch (MlogException e) {
             namesChanged();
             throw e;
         } catch (NoDescriptorException e) {
-            namesChanged(); // The plan has taken this mark, and the directory is not synced.
+            namesChanged(); // The flag was cleared for this plan, but the directory is not synced.
             throw e.retriable();
         } catch (IOException e) {
             throw log.health().fail("an fsync failed and cannot be retried", e);
         }
     }
 
-    private void saveEpochs(LeaderEpochs wanted) {
+    private void saveEpochs(LeaderEpochs epochs) {
         try {
-            if (wanted != savedEpochs) {
+            if (epochs != savedEpochs) {
                 CheckedFile.replace(
                         log.store(),
                         log.directory().resolve(LeaderEpochs.FILE),
                         FileKind.LEADER_EPOCHS,
-                        wanted.encode());
-                savedEpochs = wanted;
+                        epochs.encode());
+                savedEpochs = epochs;
             }
             epochsAreSaved = true;
         } catch (NoSpaceException e) {

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a log while its writer goes on: any thread, no lock. Works on a snapshot of the segment
- * list and holds the segment it reads; when that segment was dropped meanwhile it takes a new list.
+ * Reads a log concurrently with its writer, on any thread and without a lock. A read uses a
+ * snapshot of the segment list, and retains the segment that it reads. If that segment was dropped
+ * in the meantime, the read takes a new snapshot.
  */
 final class LogReader {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogReader.class);
@@ -48,17 +49,17 @@ final class LogReader {
                 continue;
             }
             RecordsSlice slice = null;
-            int cuts = segment.cuts();
+            int truncationCount = segment.cuts();
             try {
                 checkNoHole(list, i, offset);
-                slice = slice(segment, cuts, offset, maxBytes, limitOffset, atLeastOneBatch);
-                if (segment.cuts() == cuts) {
+                slice = slice(segment, truncationCount, offset, maxBytes, limitOffset, atLeastOneBatch);
+                if (segment.cuts() == truncationCount) {
                     return slice == null ? RecordsSlice.EMPTY : slice;
                 }
                 // The boundaries are from before a truncation, so the read is repeated.
                 slice = null;
             } catch (CorruptBatchException e) {
-                if (log.isUnchanged(segment, cuts)) {
+                if (log.isUnchanged(segment, truncationCount)) {
                     segment.distrust();
                     throw log.health().damaged(e.damage());
                 }
@@ -94,41 +95,41 @@ final class LogReader {
 
     private @Nullable RecordsSlice slice(
             Segment segment,
-            int cuts,
+            int truncationCount,
             long offset,
             int maxBytes,
             long limitOffset,
             boolean atLeastOneBatch)
             throws IOException, CorruptBatchException {
-        Boundaries known = segment.boundaries();
+        Boundaries boundaries = segment.boundaries();
         BatchBoundary end = segment.end();
-        BatchBoundary from = log.search().locate(segment, offset, known, end);
-        BatchBoundary top =
+        BatchBoundary from = log.search().locate(segment, offset, boundaries, end);
+        BatchBoundary limit =
                 limitOffset >= end.offset()
                         ? end
-                        : log.search().locate(segment, limitOffset, known, end);
-        if (top.position() <= from.position()) {
+                        : log.search().locate(segment, limitOffset, boundaries, end);
+        if (limit.position() <= from.position()) {
             // The limit is inside this batch, unless its last offset is corrupt.
-            checked(segment, cuts, from, log.search().afterFirst(segment, from, end));
+            verifiedEnd(segment, truncationCount, from, log.search().afterFirst(segment, from, end));
             return null;
         }
-        BatchBoundary to = top;
-        if (top.position() - from.position() > maxBytes) {
-            to = log.search().cut(segment, from, top, maxBytes);
+        BatchBoundary to = limit;
+        if (limit.position() - from.position() > maxBytes) {
+            to = log.search().cut(segment, from, limit, maxBytes);
             if (to.position() == from.position()) {
                 if (!atLeastOneBatch) {
                     return null;
                 }
-                to = log.search().afterFirst(segment, from, top);
+                to = log.search().afterFirst(segment, from, limit);
             }
         }
-        to = checked(segment, cuts, from, to);
-        known.remember(to);
+        to = verifiedEnd(segment, truncationCount, from, to);
+        boundaries.remember(to);
         return new SegmentSlice(segment, from, to);
     }
 
-    /** End of the part that may be served. */
-    private BatchBoundary checked(Segment segment, int cuts, BatchBoundary from, BatchBoundary to)
+    /** Verifies the range if necessary, and returns the end of the part that may be served. */
+    private BatchBoundary verifiedEnd(Segment segment, int truncationCount, BatchBoundary from, BatchBoundary to)
             throws IOException, CorruptBatchException {
         if (!segment.needsCheck(from.position(), to.position())) {
             return to;
@@ -136,9 +137,9 @@ final class LogReader {
         SegmentSearch.Verified verified =
                 log.search().verify(segment, log.epochs(), from, to, _ -> {});
         segment.checked(from.position(), verified.end().position());
-        Damage damage = verified.damage();
-        if (damage != null && log.isUnchanged(segment, cuts)) {
-            log.health().damaged(damage);
+        Damage corruption = verified.damage();
+        if (corruption != null && log.isUnchanged(segment, truncationCount)) {
+            log.health().damaged(corruption);
         }
         return verified.end();
     }
@@ -154,7 +155,7 @@ final class LogReader {
                 continue;
             }
             FoundBatch found =
-                    held(
+                    searchAndRelease(
                             segment,
                             () ->
                                     log.search()
@@ -187,7 +188,7 @@ final class LogReader {
 
     private long confirmedMaxTimestamp(Segment segment) {
         if (segment.isTimestampUnconfirmed() && segment.retain()) {
-            held(
+            searchAndRelease(
                     segment,
                     () -> {
                         segment.confirmMaxTimestamp(log.search());
@@ -206,15 +207,15 @@ final class LogReader {
             return Long.MIN_VALUE;
         }
         Long largest =
-                held(
+                searchAndRelease(
                         segment,
                         () -> {
-                            BatchBoundary top = boundary(segment, limitOffset);
+                            BatchBoundary limit = boundary(segment, limitOffset);
                             return fromStart
-                                    ? log.search().maxTimestamp(segment, top)
+                                    ? log.search().maxTimestamp(segment, limit)
                                     : log.search()
                                             .maxTimestamp(
-                                                    segment, boundary(segment, fromOffset), top);
+                                                    segment, boundary(segment, fromOffset), limit);
                         });
         return largest == null ? Long.MIN_VALUE : largest;
     }
@@ -223,8 +224,8 @@ final class LogReader {
         T run() throws IOException, CorruptBatchException;
     }
 
-    /** Searches a segment that was retained, and releases it. */
-    private <T extends @Nullable Object> T held(Segment segment, Search<T> search) {
+    /** Searches a segment that the caller has retained, and releases it. */
+    private <T extends @Nullable Object> T searchAndRelease(Segment segment, Search<T> search) {
         try {
             return search.run();
         } catch (CorruptBatchException e) {
@@ -236,12 +237,14 @@ final class LogReader {
         }
     }
 
-    /** Start of the batch that holds {@code offset}, or the segment's end when that is lower. */
+    /**
+     * The start of the batch that contains {@code offset}, or the segment's end if that is lower.
+     */
     private BatchBoundary boundary(Segment segment, long offset)
             throws IOException, CorruptBatchException {
-        Boundaries known = segment.boundaries();
+        Boundaries boundaries = segment.boundaries();
         BatchBoundary end = segment.end();
-        return offset >= end.offset() ? end : log.search().locate(segment, offset, known, end);
+        return offset >= end.offset() ? end : log.search().locate(segment, offset, boundaries, end);
     }
 
     private void checkRange(long offset, Segment[] list) {

@@ -17,8 +17,9 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * The shared state of one open log: its directory, segments, start offset, the leader epochs of its
- * batches, and whether it can be used. The log's writer changes start and epochs; any thread reads.
+ * The shared state of one open log: its directory, its segments, its log start offset, the leader
+ * epochs of its batches, and its health. Only the log's writer changes the log start offset and the
+ * epochs. Any thread may read the state.
  */
 final class LogState {
     private final LogContext context;
@@ -30,7 +31,7 @@ final class LogState {
     private final FirstSegmentMark mark;
     private volatile LeaderEpochs epochs;
     private volatile long startOffset;
-    private volatile Supplier<OptionalLong> laterMs = OptionalLong::empty;
+    private volatile Supplier<OptionalLong> correctedClockMs = OptionalLong::empty;
 
     LogState(
             LogContext context,
@@ -42,7 +43,7 @@ final class LogState {
         this.health = new LogHealth(context.topicPartition(), context.unsound());
         this.segments = new LogSegments(segments);
         this.mark = mark;
-        Runnable moveMark = () -> mark.move(this::firstBase);
+        Runnable moveMark = () -> mark.move(this::firstBaseOffset);
         this.dropped = new DroppedSegments(context, moveMark);
         this.held = new HeldSegments(context, startOffset, moveMark);
         this.search = new SegmentSearch(context.buffers());
@@ -80,27 +81,30 @@ final class LogState {
     }
 
     /**
-     * Whether a reader can blame the disk for what it has found. It cannot if the segment was
-     * truncated or has left the log during the read.
+     * Whether the segment is still in the log, and was not truncated during a read. Only then may
+     * the reader treat invalid data as corruption on disk.
      *
-     * @param cuts the segment's number of truncations before the read
+     * @param truncationCount the segment's number of truncations before the read
      */
-    boolean isUnchanged(Segment segment, int cuts) {
+    boolean isUnchanged(Segment segment, int truncationCount) {
         Segment[] list = segments.list();
         int at = LogSegments.floor(list, segment.baseOffset());
-        return at >= 0 && list[at] == segment && segment.cuts() == cuts;
+        return at >= 0 && list[at] == segment && segment.cuts() == truncationCount;
     }
 
     /** See {@link PartitionLog#redateBy}. */
     void redateBy(Supplier<OptionalLong> clock) {
-        laterMs = clock;
+        correctedClockMs = clock;
     }
 
-    /** Called after each change of a segment's file, which the system clock dates. */
+    /**
+     * Must be called after each change of a segment's file. Corrects the file's modification time
+     * if the system clock may be slow.
+     */
     void written(Segment segment) {
-        OptionalLong later = laterMs.get();
-        if (later.isPresent()) {
-            segment.redate(later.getAsLong());
+        OptionalLong correctedMs = correctedClockMs.get();
+        if (correctedMs.isPresent()) {
+            segment.redate(correctedMs.getAsLong());
         }
     }
 
@@ -127,7 +131,7 @@ final class LogState {
         }
     }
 
-    /** Segments that left the log and wait for their readers. */
+    /** The segments that were removed from the log, and are waiting for their readers to finish. */
     DroppedSegments dropped() {
         return dropped;
     }
@@ -140,15 +144,18 @@ final class LogState {
         return search;
     }
 
-    /** A log with one segment needs no mark, because the recovery point has its end. Blocks. */
+    /**
+     * Creates or updates the {@link FirstSegmentMark}. A log with one segment needs no mark,
+     * because the recovery point contains that segment's end. Blocks.
+     */
     void markFirstSegment() {
         if (segments.list().length > 1) {
-            mark.create(this::firstBase);
+            mark.create(this::firstBaseOffset);
         }
-        mark.move(this::firstBase);
+        mark.move(this::firstBaseOffset);
     }
 
-    private long firstBase() {
+    private long firstBaseOffset() {
         return segments.list()[0].baseOffset();
     }
 
@@ -156,12 +163,12 @@ final class LogState {
         return epochs;
     }
 
-    /** First offset still readable. */
+    /** The first readable offset. */
     long startOffset() {
         return startOffset;
     }
 
-    /** Offset the next record will get. */
+    /** The offset that the next record will get. */
     long endOffset() {
         return segments.active().end().offset();
     }
@@ -190,7 +197,10 @@ final class LogState {
         epochs = LeaderEpochs.EMPTY;
     }
 
-    /** To be called after start or end have changed, or no checkpoint may follow. */
+    /**
+     * Must be called after the log start offset or the log end offset has changed. Otherwise
+     * checkpoints may skip this log.
+     */
     void moved() {
         context.moved().run();
     }

@@ -44,13 +44,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The log of one partition on this broker's disk.
  *
- * <p>Threads: the methods under "writer" are called with the partition's lock held, so one at a
- * time; those under "readers" by any thread at any time; {@link #flush} by the flusher; those under
- * "upkeep" by any thread that may block. Calling threads must not be interrupted.
+ * <p>The methods are grouped by the thread that calls them. The "writer" methods are called with
+ * the partition lock held, so one runs at a time. Any thread may call the "readers" methods at any
+ * time. The flusher calls {@link #flush}. Any thread that may block can call the "maintenance"
+ * methods. Calling threads must not be interrupted.
  *
- * <p>Errors: a refusal is an {@link io.mlog.model.MlogException}. A failed write or fsync takes the
- * log offline for good ({@code STORAGE_ERROR}); a full disk does not ({@code DISK_FULL}), nor does
- * a lack of file descriptors ({@code STORAGE_ERROR} for that call only).
+ * <p>A rejected call throws {@link io.mlog.model.MlogException}. A failed write or fsync takes the
+ * log offline permanently ({@code STORAGE_ERROR}). The log stays online if the disk is full ({@code
+ * DISK_FULL}) or file descriptors run out ({@code STORAGE_ERROR} for that call only).
  */
 public final class PartitionLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionLog.class);
@@ -120,18 +121,19 @@ public final class PartitionLog {
     // ---- writer
 
     /**
-     * Appends whole batches: writes offsets and the leader epoch into them, writes them once, and
-     * rolls the segment when it is due. The caller has checked them ({@link
-     * io.mlog.records.BatchCheck}); only their sizes are checked again. The bytes are not durable
-     * before {@link #flush} has returned an offset beyond them.
+     * Appends whole batches as the leader. Assigns their offsets and leader epoch, writes them
+     * once, and rolls the segment when it is due. The caller has validated the batches ({@link
+     * io.mlog.records.BatchCheck}); only their sizes are checked again. The batches are not durable
+     * until {@link #flush} has returned an offset beyond them.
      *
-     * @param batches direct buffer, from position to limit; its position is the limit afterwards
-     * @param leaderEpoch at least that of the last append
-     * @param nowMs time of the append, in ms since the epoch
-     * @return base offset of the first batch; the last one ends at {@link #logEndOffset}
-     * @throws io.mlog.model.MlogException DISK_FULL: nothing was appended, the log works on;
-     *     STORAGE_ERROR: the log is offline; CORRUPT_MESSAGE: the buffer does not hold whole
-     *     batches
+     * @param batches a direct buffer, read from position to limit; afterwards its position equals
+     *     its limit
+     * @param leaderEpoch at least the leader epoch of the last append
+     * @param nowMs the time of the append, in ms since the epoch
+     * @return the base offset of the first batch; the last batch ends at {@link #logEndOffset}
+     * @throws io.mlog.model.MlogException DISK_FULL: nothing was appended, and the log stays
+     *     online; STORAGE_ERROR: the log is offline; CORRUPT_MESSAGE: the buffer does not contain
+     *     whole batches
      */
     public long append(ByteBuffer batches, int leaderEpoch, long nowMs) {
         return append(batches, leaderEpoch, nowMs, false);
@@ -148,13 +150,13 @@ public final class PartitionLog {
     }
 
     /**
-     * Appends whole batches of another replica's log as they are, with their offsets and leader
-     * epochs, and adds them to the {@link ProducerState}. The caller has checked their checksums;
-     * whether offsets and epochs continue this log is checked again. When this fails in the middle,
-     * the batches before the failure stay appended.
+     * Appends whole batches from another replica's log unchanged, with their offsets and leader
+     * epochs, and adds them to the {@link ProducerState}. The caller has verified their checksums.
+     * This method checks again that their offsets and epochs continue this log. If the append fails
+     * midway, the batches before the failure stay appended.
      *
-     * @param batches from position to limit; its position is the limit afterwards
-     * @param nowMs time of the append, in ms since the epoch
+     * @param batches read from position to limit; afterwards its position equals its limit
+     * @param nowMs the time of the append, in ms since the epoch
      * @throws io.mlog.model.MlogException as {@link #append}
      */
     public void appendCopied(ByteBuffer batches, long nowMs) {
@@ -167,7 +169,7 @@ public final class PartitionLog {
     }
 
     /**
-     * Writes the buffered appends to the segment's file, without an fsync. Any thread.
+     * Writes the buffered appends to the segment's file, without an fsync. Any thread may call it.
      *
      * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR
      */
@@ -175,29 +177,31 @@ public final class PartitionLog {
         log.writeBuffered();
     }
 
-    /** Whether some appends are not in the segment's file yet. Any thread. */
+    /** Whether some appends are not in the segment's file yet. Any thread may call it. */
     public boolean hasBufferedAppends() {
         return log.segments().active().file().hasUnwritten();
     }
 
     /**
-     * Keeps a slow system clock from making the segments that are written from now on look old.
+     * Prevents a slow system clock from making the segments that are written from now on look old.
      *
-     * @param laterMs returns the time that may be the true one, or nothing if the clock is not slow
+     * @param correctedClockMs supplies the time that may be the correct one; empty if the system
+     *     clock is not slow
      */
-    public void redateBy(Supplier<OptionalLong> laterMs) {
-        log.redateBy(laterMs);
+    public void redateBy(Supplier<OptionalLong> correctedClockMs) {
+        log.redateBy(correctedClockMs);
     }
 
-    /** Closes the active segment, when it has records, and starts another. */
+    /** Rolls a new segment, unless the active segment is empty. */
     public void roll() {
         log.health().check();
         appender.roll();
     }
 
     /**
-     * Closes the active segment before the log start moves to {@code offset}, if its first records
-     * are to be {@link #held}. They would otherwise wait until the segment is full.
+     * Rolls the active segment before the log start offset advances to {@code offset}, if the
+     * segment's first records are to be {@link #held}. Otherwise they would not be held until the
+     * segment is full.
      */
     public void rollForHold(long offset) {
         if (offset > Math.max(logStartOffset(), log.segments().active().baseOffset())
@@ -225,14 +229,14 @@ public final class PartitionLog {
         if (offset >= logEndOffset()) {
             return logEndOffset();
         }
-        cut("truncating to offset " + offset, () -> truncator.truncateTo(offset));
+        runTruncation("truncating to offset " + offset, () -> truncator.truncateTo(offset));
         return logEndOffset();
     }
 
     /**
-     * Removes all records: afterwards the log is empty, starts and ends at {@code offset}, and
-     * everything below it counts as durable. A corrupt log leaves {@link KeptSegments}. Blocks as
-     * {@link #truncateTo} does.
+     * Removes all records. Afterwards the log is empty, starts and ends at {@code offset}, and
+     * everything below that offset counts as durable. The segments of a corrupt log remain as
+     * {@link KeptSegments}. Blocks as {@link #truncateTo} does.
      */
     public void restartAt(long offset) {
         restartAt(offset, false);
@@ -247,11 +251,11 @@ public final class PartitionLog {
         log.health().check();
         long end = logEndOffset();
         try {
-            cut("resetting the log to offset " + offset, () -> truncator.restartAt(offset, keep));
+            runTruncation("resetting the log to offset " + offset, () -> truncator.restartAt(offset, keep));
         } catch (MlogException failure) {
             if (logEndOffset() < end && offlineReason().isEmpty()) {
-                // A full disk has allowed only the truncation.
-                cut("rebuilding the producer state", () -> {});
+                // The disk is full, so only the truncation has succeeded.
+                runTruncation("rebuilding the producer state", () -> {});
             }
             throw failure;
         }
@@ -285,7 +289,7 @@ public final class PartitionLog {
     /** Rebuilds a producer state that came from corrupt batches, after their repair. Blocks. */
     public void completeProducerState() {
         if (snapshots.isIncomplete()) {
-            cut("rebuilding the producer state", () -> {});
+            runTruncation("rebuilding the producer state", () -> {});
         }
     }
 
@@ -295,8 +299,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Copies the records from {@code offset} on to a file in the log's directory, before they are
-     * truncated; only {@code mlog dump} reads that file. Blocks on the disk.
+     * Copies the records at and above {@code offset} to a file in the log's directory, before they
+     * are truncated. Only {@code mlog dump} reads that file. Blocks on the disk.
      *
      * @return the file
      * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR; no file remains then
@@ -314,14 +318,14 @@ public final class PartitionLog {
         }
     }
 
-    /** Passes whole batches to {@code sink}, in order and in pieces. Blocks. */
+    /** Passes whole batches to {@code sink}, in order and in chunks. Blocks. */
     public interface Download {
         void into(Consumer<ByteBuffer> sink) throws IOException;
     }
 
     /**
-     * As {@link #keepCopyFrom}, for records in the remote store. Any thread; a failure leaves the
-     * log online.
+     * As {@link #keepCopyFrom}, for records in the remote store. Any thread may call it. A failure
+     * leaves the log online.
      */
     public Path keepCopyOf(long offset, Download download) throws IOException {
         log.health().check();
@@ -329,11 +333,12 @@ public final class PartitionLog {
     }
 
     /**
-     * Makes {@code offset} the log start offset when it is higher than the present one, and drops
-     * the segments wholly below it. Durable after {@link #saveLogStart}, or after the next
-     * checkpoint of the data directory.
+     * Advances the log start offset to {@code offset} if that is higher, and drops the segments
+     * that are entirely below it. The change is durable after {@link #saveLogStart}, or after the
+     * next checkpoint of the data directory.
      *
-     * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE when beyond the log end offset
+     * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE if {@code offset} is beyond the log
+     *     end offset
      */
     public void advanceLogStart(long offset) {
         log.health().check();
@@ -354,12 +359,12 @@ public final class PartitionLog {
     }
 
     /**
-     * Drops the segments that are beyond {@code limits}, oldest first. Renames their files now;
-     * {@link #reapDeleted} frees the bytes. Also closes an active segment that has reached {@code
-     * segment.ms}, which a quiet log would not do.
+     * Drops the segments that exceed {@code limits}, oldest first. Their files are renamed now, and
+     * {@link #reapDeleted} frees the disk space. Also rolls an active segment that has reached
+     * {@code segment.ms}, because an idle log has no append that would roll it.
      *
-     * @param uptimeMs a clock that nobody sets, for records from the future
-     * @return how many segments were dropped
+     * @param uptimeMs a monotonic clock, for the age of records with future timestamps
+     * @return the number of dropped segments
      */
     public int deleteExpired(RetentionLimits limits, long nowMs, long uptimeMs) {
         log.health().check();
@@ -371,12 +376,15 @@ public final class PartitionLog {
         return retention.expiredEnd(limits, nowMs, uptimeMs);
     }
 
-    /** The end of the first segments that together have at least so many bytes, or the log end. */
+    /**
+     * The end offset of the oldest segments that together have at least {@code bytes}, or the log
+     * end offset if the log is smaller.
+     */
     public long endOfFirstSegments(long bytes) {
-        long left = bytes;
+        long remainingBytes = bytes;
         for (Segment segment : log.segments().list()) {
-            left -= segment.end().position();
-            if (left <= 0) {
+            remainingBytes -= segment.end().position();
+            if (remainingBytes <= 0) {
                 return segment.end().offset();
             }
         }
@@ -395,10 +403,10 @@ public final class PartitionLog {
     }
 
     /**
-     * Closes the active segment when its first record is at least {@code ageMs} old and all are
-     * committed, so that it can be compacted.
+     * Rolls the active segment, so that it can be compacted, if its first record is at least {@code
+     * ageMs} old and all its records are committed.
      *
-     * @param limitOffset high watermark
+     * @param limitOffset the high watermark
      */
     public void rollIfOlder(long nowMs, long ageMs, long limitOffset) {
         log.health().check();
@@ -410,8 +418,9 @@ public final class PartitionLog {
      * to do.
      *
      * @param lastStableOffset compaction stays below it
-     * @param allInSync whether every replica has all markers; one that missed a marker would keep
-     *     its transaction open for ever, as would a saved state from before it
+     * @param allInSync whether every replica has all transaction markers. A replica that missed a
+     *     marker would keep its transaction open forever, as would a producer snapshot from before
+     *     the marker.
      */
     public Optional<CompactionRun> compaction(
             CompactionConfig compaction, long nowMs, long lastStableOffset, boolean allInSync) {
@@ -425,7 +434,7 @@ public final class PartitionLog {
                 appender.config().segmentBytes());
     }
 
-    /** Uses other limits from the next append on. */
+    /** Applies a new configuration, starting with the next append. */
     public void updateConfig(LogConfig newConfig) {
         appender.config(Objects.requireNonNull(newConfig));
     }
@@ -443,7 +452,7 @@ public final class PartitionLog {
                 + (journal.entries().isRegistered() ? 1 : 0);
     }
 
-    /** First offset still readable. */
+    /** The first readable offset. */
     public long logStartOffset() {
         return log.startOffset();
     }
@@ -453,17 +462,17 @@ public final class PartitionLog {
         return durableLogStartOffset;
     }
 
-    /** Offset the next record will get. */
+    /** The offset that the next record will get. */
     public long logEndOffset() {
         return log.endOffset();
     }
 
-    /** First offset not yet durable on this disk, in the segments or in the journal. */
+    /** The first offset that is not yet durable on this disk, in the segments or in the journal. */
     public long flushedOffset() {
         return journal.durable().offset();
     }
 
-    /** Bytes of all segments. */
+    /** The total size of all segments. */
     public long sizeBytes() {
         return LogSegments.sizeBytes(log.segments().list());
     }
@@ -496,13 +505,13 @@ public final class PartitionLog {
         return log.disk().mayCompact();
     }
 
-    /** How much there is to compact below the last stable offset. */
+    /** How much data below the last stable offset remains to be compacted. */
     public CompactionBacklog dirtiness(
             CompactionConfig compaction, long nowMs, long lastStableOffset) {
         return compactor.dirtiness(compaction, nowMs, lastStableOffset);
     }
 
-    /** Why the log cannot be compacted, empty while it can. */
+    /** The corruption that prevents compaction; empty if the log can be compacted. */
     public Optional<Damage> uncleanable() {
         return compactor.uncleanable();
     }
@@ -528,37 +537,38 @@ public final class PartitionLog {
     }
 
     /**
-     * Whole batches from the one that holds {@code offset} on, out of one segment, all below {@code
-     * limitOffset}. Bytes that this process has neither written nor checked in the last ten seconds
-     * are checked first, which may block on the disk.
+     * Reads whole batches from one segment, starting with the batch that contains {@code offset}.
+     * All returned batches are below {@code limitOffset}. Bytes that this process has neither
+     * written nor verified in the last ten seconds are verified first, which may block on the disk.
      *
-     * @param maxBytes most bytes to return, at least 0
-     * @param limitOffset first offset that must not be returned (high watermark, last stable
-     *     offset, or log end)
-     * @param atLeastOneBatch returns the first batch even when it is larger than {@code maxBytes}
-     * @return owned by the caller, which releases it; empty at or beyond the limit
+     * @param maxBytes the maximum number of bytes to return, at least 0
+     * @param limitOffset the first offset that must not be returned: the high watermark, the last
+     *     stable offset or the log end offset
+     * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
+     * @return a slice that the caller must release; empty at or beyond the limit
      * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE, STORAGE_ERROR
      */
     public RecordsSlice read(long offset, int maxBytes, long limitOffset, boolean atLeastOneBatch) {
         return reader.read(offset, maxBytes, limitOffset, atLeastOneBatch);
     }
 
-    /** Reads for consumers of committed records. */
+    /** The reader for {@code read_committed} consumers. */
     public StableReader stable() {
         return stable;
     }
 
     /**
-     * Whether {@link #read} from {@code offset} on would neither wait for the disk nor check
-     * checksums; an estimate that itself does neither.
+     * Estimates whether a {@link #read} at {@code offset} would neither wait for the disk nor
+     * verify checksums. The estimate itself does neither.
      */
     public boolean isAtHand(long offset, int maxBytes) {
         return reader.isAtHand(offset, maxBytes);
     }
 
     /**
-     * The first batch with a record at or behind {@code fromOffset} and all below {@code
-     * limitOffset} whose largest timestamp is at or after {@code timestampMs}. Blocks on the disk.
+     * Finds the first batch whose maximum timestamp is at or after {@code timestampMs}. The batch
+     * must have a record at or after {@code fromOffset}, and lie entirely below {@code
+     * limitOffset}. Blocks on the disk.
      */
     public Optional<FoundBatch> offsetForTimestamp(
             long timestampMs, long fromOffset, long limitOffset) {
@@ -571,7 +581,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Leader epoch of the record at {@code offset}, or of the next one at the log end; -1: none.
+     * The leader epoch of the record at {@code offset}, or of the next record at the log end
+     * offset; -1 if there is none.
      */
     public int epochForOffset(long offset) {
         return log.epochs().epochAt(offset);
@@ -608,22 +619,26 @@ public final class PartitionLog {
         return log.health().offlineReason();
     }
 
-    /** Whether the log contains damage that was found and not removed since. Costs nothing. */
+    /**
+     * Whether corruption was found in the log and has not been removed since. The call is cheap.
+     */
     public boolean isDamaged() {
         return log.health().isDamaged();
     }
 
-    /** Notes corruption that was found without a read of this log. */
-    public void reportDamage(Damage damage) {
-        var _ = log.health().damaged(damage);
+    /** Notes corruption that was found other than by a read of this log. */
+    public void reportDamage(Damage corruption) {
+        var _ = log.health().damaged(corruption);
     }
 
-    /** Rises whenever corruption is found that is not in {@link #damages}. */
+    /**
+     * A counter that increases whenever corruption is found that is not yet in {@link #damages}.
+     */
     public long damageReports() {
         return log.health().reports();
     }
 
-    /** The last 100 damages found by this process. */
+    /** The last 100 corruptions that this process has found. */
     public List<Damage> damages() {
         return log.health().damages();
     }
@@ -631,12 +646,13 @@ public final class PartitionLog {
     // ---- flusher
 
     /**
-     * Makes everything appended before the call durable: the dirty segments, names of new files,
-     * the leader epochs. Runs beside appends; concurrent calls wait for each other.
+     * Makes everything appended before the call durable: the dirty segments, the directory entries
+     * of new files, and the leader epochs. Runs concurrently with appends. Concurrent calls wait
+     * for each other.
      *
      * @return the flushed offset
      * @throws io.mlog.model.MlogException STORAGE_ERROR: the fsync failed or the log was offline;
-     *     it is never tried again
+     *     the fsync is never retried
      */
     public long flush() {
         return flush.flush();
@@ -670,7 +686,7 @@ public final class PartitionLog {
         try {
             log.context().recoveryPoints().write();
         } catch (NoSpaceException full) {
-            reapDeleted(); // The deleted segments make room for the next attempt.
+            reapDeleted(); // Frees the space of the deleted segments for the next attempt.
             throw log.disk().exhausted();
         } catch (IOException e) {
             throw new MlogException(
@@ -680,11 +696,11 @@ public final class PartitionLog {
         }
     }
 
-    // ---- upkeep
+    // ---- maintenance
 
     /**
-     * Unlinks the dropped segments that no reader holds, and the kept ones that were replaced. May
-     * pause for some seconds while it frees large files.
+     * Unlinks the dropped segments that no reader holds, and the {@link KeptSegments} whose records
+     * are in the log again. May pause for some seconds while it frees large files.
      */
     public void reapDeleted() {
         log.dropped().reapGradually();
@@ -692,13 +708,16 @@ public final class PartitionLog {
         kept.deleteReplaced();
     }
 
-    /** The segments that left this log while a shorter retention can be undone. */
+    /**
+     * The segments that were dropped from this log, but are kept while a reduction of the retention
+     * can be undone.
+     */
     public HeldSegments held() {
         return log.held();
     }
 
     /**
-     * The first marker of each of these producers between the offsets, in the order of the log. A
+     * The first transaction marker of each of these producers between the offsets, in log order. A
      * producer is omitted unless the segments have every batch up to its marker.
      */
     public List<MarkerBatch> firstMarkers(Set<Long> producerIds, long offset, long limitOffset)
@@ -717,10 +736,10 @@ public final class PartitionLog {
     }
 
     /**
-     * Checks the next segment's checksums against the disk, at most {@code maxBytes} of them,
-     * beginning again after the last segment.
+     * Verifies the checksums of at most {@code maxBytes} of the next segment on disk. After the
+     * last segment, it starts again with the first.
      *
-     * @return bytes checked; 0 for an empty log
+     * @return the number of bytes verified; 0 for an empty log
      */
     public long scrub(int maxBytes) {
         return scrubber.scrub(maxBytes);
@@ -731,7 +750,7 @@ public final class PartitionLog {
         new LogScrubber(log, reader, flush, this::persistIndexes).scrubAll(stepBytes, progress);
     }
 
-    /** The repair of this log, and its reads for the repair of other replicas. */
+    /** Repairs this log, and reads it for the repair of other replicas. */
     public synchronized LogRepair repair() {
         if (repair == null) {
             repair = new LogRepair(log, reader, flush, compactor);
@@ -742,9 +761,10 @@ public final class PartitionLog {
     // ---- data directory
 
     /**
-     * The point up to which the next start may rely on the log; empty: the point on disk stays
-     * valid. Its log start offset is never above the flushed offset: after a crash, such a log
-     * would end there without the leader epoch of its last record, and seem to diverge.
+     * The point up to which the next start may rely on the log. If the result is empty, the
+     * recovery point on disk stays valid. The point's log start offset is never above the flushed
+     * offset. Otherwise, after a crash, the log would end at its start offset without the leader
+     * epoch of its last record, and would seem to diverge.
      */
     public Optional<RecoveryPoint> recoveryPoint() {
         LogPosition flushed = flush.flushed();
@@ -754,7 +774,7 @@ public final class PartitionLog {
                 : Optional.empty();
     }
 
-    /** The data directory has this recovery point of the log on disk. */
+    /** Notes that the data directory has written this recovery point of the log to disk. */
     public void checkpointed(RecoveryPoint point) {
         durableLogStartOffset = point.logStartOffset();
     }
@@ -772,7 +792,10 @@ public final class PartitionLog {
         persistIndexes(0);
     }
 
-    /** As {@link #persistIndexes()}, but the entries of the last flushed bytes may wait. */
+    /**
+     * As {@link #persistIndexes()}, but may postpone the entries of the last {@code lagBytes}
+     * flushed bytes.
+     */
     public void persistIndexes(int lagBytes) {
         try {
             flush.exclusively(() -> {
@@ -796,7 +819,9 @@ public final class PartitionLog {
         close();
     }
 
-    /** Saves the records, the producer state and the indexes of a log without further appends. */
+    /**
+     * Saves the records, the producer state and the indexes of a log that takes no more appends.
+     */
     public void flushForClosing() {
         snapshots.take(logEndOffset(), producers.deferredSnapshot());
         flush.flush();
@@ -805,7 +830,7 @@ public final class PartitionLog {
 
     /** Closes the files without making anything durable. */
     public void close() {
-        end(ErrorCode.NOT_READY, "the log of " + log.topicPartition() + " is closed");
+        shutDown(ErrorCode.NOT_READY, "the log of " + log.topicPartition() + " is closed");
     }
 
     /**
@@ -813,12 +838,12 @@ public final class PartitionLog {
      * reader releases them.
      */
     public void retire() {
-        end(
+        shutDown(
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                 "partition " + log.topicPartition() + " was deleted");
     }
 
-    private void end(ErrorCode code, String message) {
+    private void shutDown(ErrorCode code, String message) {
         log.segments().closed().lock();
         try {
             flush.exclusively(() -> {
@@ -863,8 +888,8 @@ public final class PartitionLog {
 
     // ---- private
 
-    /** Truncates, and brings the producer state to the new end. */
-    private void cut(String what, LogFlush.Action action) {
+    /** Runs a truncation, and rebuilds the producer state at the new log end offset. */
+    private void runTruncation(String description, LogFlush.Action action) {
         try {
             DescriptorWait.run(() -> {
                 log.context().synced().withdraw();
@@ -876,7 +901,7 @@ public final class PartitionLog {
                         .ifPresent(this::reportDamage);
             });
         } catch (IOException e) {
-            throw log.health().fail(what + " failed", e);
+            throw log.health().fail(description + " failed", e);
         } finally {
             log.moved();
         }

@@ -29,16 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a log found on disk. Reads only from the recovery point on. Data before it was fsynced and
- * checked. Data after it may be torn: it is truncated after the last whole batch with a good
- * checksum, and the rest is written again and fsynced. The rewrite is needed because an fsync of
- * the previous process may have failed, after which pages that never reached the disk look clean.
+ * Recovers a log from disk, and reads only the data after the recovery point. The data before that
+ * point was fsynced and verified. The data after it may be torn: the log is truncated after the
+ * last whole batch with a valid checksum, and the remaining data after the point is rewritten and
+ * fsynced. The rewrite is needed because an fsync of the previous process may have failed, after
+ * which pages that never reached the disk look clean.
  *
- * <p>Missing or wrong data <em>before</em> the recovery point is damage: it is reported, kept as it
- * is and never served, and its offsets are not used again. When there is no recovery point, a bad
- * batch in a closed segment counts as damage and in the last segment as a torn tail.
+ * <p>Missing or wrong data <em>before</em> the recovery point is corruption. It is reported, left
+ * unchanged and never served, and its offsets are not reused. Without a recovery point, an invalid
+ * batch counts as corruption in a closed segment, and as a torn tail in the last segment.
  *
- * <p>One use, one thread; blocks.
+ * <p>An instance is used once, by one thread. Recovery blocks.
  */
 public final class LogRecovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogRecovery.class);
@@ -55,9 +56,9 @@ public final class LogRecovery {
     private LeaderEpochs savedEpochs = LeaderEpochs.EMPTY;
 
     /**
-     * @param point null when there is none for this log
-     * @param stoppedCleanly whether the marker of a clean stop was found
-     * @param journaledOffset the end of the log's last journal entry, or 0
+     * @param point null if this log has no recovery point
+     * @param stoppedCleanly whether the clean shutdown marker was found
+     * @param journaledOffset the end offset of the log's last journal entry, or 0
      */
     public LogRecovery(
             LogContext context,
@@ -75,13 +76,13 @@ public final class LogRecovery {
     }
 
     /**
-     * A repaired log. What the repair changed may be in memory only, until {@link #force}.
+     * A recovered log. The changes that recovery made may not be durable until {@link #force}.
      *
-     * @param files that its directory had before the recovery changed anything
-     * @param epochs of its batches
-     * @param unforced segments to force before the log is handed out
-     * @param savedEpochs of the epochs file; the same object as {@code epochs} when the file is up
-     *     to date
+     * @param files the files in the log's directory before recovery changed anything
+     * @param epochs the leader epochs of the log's batches
+     * @param unforced the segments to fsync before the log is used
+     * @param savedEpochs the leader epochs in the epochs file; the same object as {@code epochs} if
+     *     the file is up to date
      */
     public record Recovered(
             LogContext context,
@@ -175,9 +176,10 @@ public final class LogRecovery {
     }
 
     /**
-     * The scanned records count as flushed from now on, and the next start reads their epochs from
-     * the epochs file only. On a full disk the first flush saves them; until then the recovery
-     * point stays ({@link io.mlog.storage.log.LogFlush#epochsAreSaved}).
+     * Saves the leader epochs, because the scanned records count as flushed from now on, and the
+     * next start reads their epochs only from the epochs file. On a full disk, the first flush
+     * saves them instead. Until then, the recovery point does not advance ({@link
+     * io.mlog.storage.log.LogFlush#epochsAreSaved}).
      */
     private void saveEpochs(LeaderEpochs epochs) throws IOException {
         if (epochs == savedEpochs || epochs.encode().equals(savedEpochs.encode())) {
@@ -201,8 +203,8 @@ public final class LogRecovery {
 
     /**
      * Deletes segments whose removal was not durable. They may be torn, because a segment can be
-     * dropped before it was ever fsynced. When the log was empty at the recovery point, a segment
-     * that begins below it is left over from before the log restarted there.
+     * dropped before it was ever fsynced. If the log was empty at the recovery point, a segment
+     * that begins below that point is left over from before the log restarted there.
      */
     private List<SegmentFiles> dropBelowStart(List<SegmentFiles> found) throws IOException {
         if (point == null) {
@@ -230,8 +232,9 @@ public final class LogRecovery {
     }
 
     /**
-     * The epochs of deleted records may have left the file before the new log start offset was
-     * durable. Those records are back then, and followers compare their logs by those epochs.
+     * The epochs of deleted records may have been removed from the file before the new log start
+     * offset was durable. Those records then reappear, and followers need their epochs to detect
+     * divergence.
      */
     private boolean lacksFirstEpochs(long start) {
         return notes.epochs.first().offset() > start
@@ -239,7 +242,7 @@ public final class LogRecovery {
                 && notes.damages.isEmpty();
     }
 
-    /** Reads the epochs file; false when there is none or it is damaged. */
+    /** Reads the epochs file. Returns false if the file is missing or corrupt. */
     private boolean readEpochs() throws IOException {
         Path file = context.directory().resolve(LeaderEpochs.FILE);
         try {
@@ -289,7 +292,7 @@ public final class LogRecovery {
         for (int i = 0; i < from; i++) {
             notes.segments.add(opener.openTrusted(found.get(i), found.get(i + 1).baseOffset()));
         }
-        if (point != null && from < found.size() && fitsStop(point, found, from)) {
+        if (point != null && from < found.size() && matchesCleanShutdown(point, found, from)) {
             notes.clean = true;
             openActiveUnscanned(found.get(from), point.durable().offset());
             return;
@@ -297,7 +300,7 @@ public final class LogRecovery {
         new TailScan(context, config, point, journaledOffset, opener, notes, found, from).run();
     }
 
-    /** Index of the segment that holds the recovery point; 0 when everything must be scanned. */
+    /** The index of the segment that contains the recovery point; 0 if all must be scanned. */
     private int firstToScan(List<SegmentFiles> found) {
         if (point == null) {
             return 0;
@@ -311,7 +314,7 @@ public final class LogRecovery {
         return first;
     }
 
-    private boolean fitsStop(RecoveryPoint point, List<SegmentFiles> found, int last)
+    private boolean matchesCleanShutdown(RecoveryPoint point, List<SegmentFiles> found, int last)
             throws IOException {
         if (!stoppedCleanly || last != found.size() - 1) {
             return false;
@@ -323,20 +326,23 @@ public final class LogRecovery {
         }
     }
 
-    /** The active segment of a log that was stopped cleanly: its end is known. */
-    private void openActiveUnscanned(SegmentFiles files, long knownEnd) throws IOException {
+    /** Opens the active segment after a clean shutdown, when its end offset is known. */
+    private void openActiveUnscanned(SegmentFiles files, long endOffset) throws IOException {
         StoreFile file = notes.open(context.store(), files);
         int size = SegmentOpener.size(files.log(), file);
         SegmentLoad load = opener.walk(files, file, size, Integer.MAX_VALUE, walk -> {});
         if (load.damage() != null) {
             notes.damages.add(load.damage());
         }
-        SegmentLoad known = load.endingAt(new BatchBoundary(knownEnd, size));
+        SegmentLoad known = load.endingAt(new BatchBoundary(endOffset, size));
         long modified = context.store().lastModifiedMs(files.log());
         notes.segments.add(Segment.active(context.store(), files, file, known, modified));
     }
 
-    /** The log ended below its start: none of it is readable. */
+    /**
+     * Replaces a log that ends below its start offset, and so has no readable records, with an
+     * empty log.
+     */
     private void restartAt(long offset) throws IOException {
         listing.advanceMark(offset);
         for (Segment segment : notes.segments) {

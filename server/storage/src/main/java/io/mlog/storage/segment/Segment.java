@@ -16,27 +16,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One file of a log's batches, with its indexes. The log's writer appends, truncates and seals; any
- * thread reads up to {@link #end}; the file is closed when the last {@link #retain holder} releases
- * it.
+ * One file of a log's batches, with its indexes. The log's writer appends, truncates, and seals the
+ * segment when the log rolls. Any thread may read up to {@link #end}. The file is closed when the
+ * last {@link #retain reference} is released.
  *
- * <p>{@code end} is published after the bytes below it were written, so a reader never sees half a
- * batch.
+ * <p>{@code end} is published after the bytes below it were written, so a reader never sees a
+ * partial batch.
  */
 public final class Segment {
     private static final Logger LOGGER = LoggerFactory.getLogger(Segment.class);
 
-    /** The end of the active segment that is almost certainly still in the page cache. */
+    /** This many bytes at the end of the active segment are almost certainly in the page cache. */
     private static final int JUST_WRITTEN_BYTES = 8 << 20;
 
-    /** Bytes read to find a batch after its index entry, however little is requested. */
-    private static final int LEAST_BYTES = 16 << 10;
+    /**
+     * The bytes that are read to find a batch after its index entry, even for a smaller request.
+     */
+    private static final int MIN_READ_BYTES = 16 << 10;
 
     /**
-     * For more bytes than this, asking the system takes longer than handing the read to another
-     * thread.
+     * For more bytes than this, checking whether they are in the page cache takes longer than
+     * handing the read to another thread.
      */
-    private static final int MOST_ASKED_BYTES = 4 << 20;
+    private static final int MAX_CACHE_CHECK_BYTES = 4 << 20;
 
     /**
      * An estimate of the heap of a sealed segment without its index and path. With both, a segment
@@ -48,7 +50,7 @@ public final class Segment {
     private final FileStore store;
     private final SegmentFiles files;
     private final BufferedFile file;
-    private final AtomicInteger holders = new AtomicInteger(1);
+    private final AtomicInteger referenceCount = new AtomicInteger(1);
     private final VerifiedRanges verified = new VerifiedRanges();
     private final SegmentTimes times = new SegmentTimes();
     private volatile BatchBoundary end;
@@ -58,8 +60,8 @@ public final class Segment {
     private volatile long maxTimestamp;
     private volatile boolean sealed;
     private volatile int flushedPosition;
-    private volatile int cuts;
-    private volatile int durableCuts;
+    private volatile int truncationCount;
+    private volatile int durableTruncationCount;
     private volatile long sealedModifiedMs;
     private volatile boolean retired;
     private int bytesSinceEntry;
@@ -79,8 +81,9 @@ public final class Segment {
     }
 
     /**
-     * A new, empty, active segment. Force it before it counts as durable, also while it is empty:
-     * on ext4 without a journal, a sync of the directory writes the file's name but not its inode.
+     * Creates an empty active segment. It counts as durable only after an fsync, even while it is
+     * empty: on ext4 without a journal, an fsync of the directory writes the file's name but not
+     * its inode.
      */
     public static Segment create(FileStore store, SegmentFiles files) throws IOException {
         StoreFile file = store.openCached(files.log(), FileStore.Open.CREATE);
@@ -109,16 +112,16 @@ public final class Segment {
         segment.timestampUnconfirmed = true;
         segment.sealed = true;
         segment.flushedPosition = end.position();
-        segment.stampTimes();
+        segment.loadModificationTime();
         file.releaseDescriptor();
         return segment;
     }
 
     /**
-     * A segment written by a compaction instead of older ones.
+     * A segment that a compaction has written to replace older segments.
      *
-     * @param index of the new segment, not in files yet
-     * @param firstAppendMs of the segments it was made from
+     * @param index the index of the new segment, which is not in files yet
+     * @param firstAppendMs the time of the first append to the replaced segments
      */
     public static Segment compacted(
             FileStore store,
@@ -133,7 +136,7 @@ public final class Segment {
         segment.maxTimestamp = written.maxTimestamp();
         segment.sealed = true;
         segment.flushedPosition = written.end().position();
-        segment.stampTimes();
+        segment.loadModificationTime();
         segment.times.firstAppend(firstAppendMs);
         return segment;
     }
@@ -141,8 +144,8 @@ public final class Segment {
     /**
      * A segment found on disk that takes further appends.
      *
-     * @param load result of recovery's walk
-     * @param modifiedMs time of the last append by an earlier process
+     * @param load the result of recovery's scan
+     * @param modifiedMs the time of the last append by an earlier process
      */
     public static Segment active(
             FileStore store,
@@ -162,7 +165,7 @@ public final class Segment {
         return segment;
     }
 
-    /** Writes batches that already have their offsets; readers see them when it returns. */
+    /** Writes batches that already have their offsets. Readers see them once the call returns. */
     public void append(ByteBuffer batches, long nowMs, int indexIntervalBytes) throws IOException {
         int first = batches.position();
         file.write(batches, end.position());
@@ -213,34 +216,36 @@ public final class Segment {
     }
 
     /**
-     * Corrects the time of the last write, which came from a system clock that may be slow. The
-     * file gets that time too, because a restart reads it from there.
+     * Corrects the time of the last write, which came from a system clock that may be slow. Also
+     * sets the file's modification time, because a restart reads the time from there.
      *
-     * @param laterMs the time that may be the true one
+     * @param correctedMs the time that may be the correct one
      */
-    public void redate(long laterMs) {
-        times.redate(maxTimestamp, laterMs);
+    public void redate(long correctedMs) {
+        times.redate(maxTimestamp, correctedMs);
         try {
             store.lastModifiedMs(files.log(), times.lastAppendMs());
         } catch (IOException e) {
-            // The write has succeeded, and the next one tries again.
+            // The append has succeeded, and the next append sets the time again.
             LOGGER.debug("cannot set the modification time of {}: {}", files.log(), e.toString());
         }
     }
 
     /** Removes bytes that a failed append left after the end. */
     public void cutToEnd() throws IOException {
-        cut(end.position());
+        truncateFile(end.position());
     }
 
-    /** A truncation must be made durable like an append: otherwise the bytes would come back. */
+    /**
+     * A truncation must be fsynced like an append. Otherwise a power loss can restore the bytes.
+     */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the log's writer changes it.
-    private void cut(int position) throws IOException {
-        cuts++;
+    private void truncateFile(int position) throws IOException {
+        truncationCount++;
         file.truncate(position);
     }
 
-    /** Seals the segment: no append follows. */
+    /** Seals the segment, which then takes no more appends. */
     public synchronized void seal() throws IOException {
         index().seal(end, maxTimestamp);
         sealedModifiedMs = modifiedMs();
@@ -248,51 +253,54 @@ public final class Segment {
     }
 
     /**
-     * Removes everything after {@code cut}, a boundary of this segment; it then takes appends
-     * again.
+     * Removes everything after {@code newEnd}, a batch boundary of this segment. The segment then
+     * takes appends again.
      *
-     * @param largestTimestamp of the batches that stay
+     * @param largestTimestamp the maximum timestamp of the remaining batches
      */
-    public void truncate(BatchBoundary cut, long largestTimestamp) throws IOException {
-        SegmentIndex shorter = index().cutAt(cut.position());
+    public void truncate(BatchBoundary newEnd, long largestTimestamp) throws IOException {
+        SegmentIndex shorter = index().cutAt(newEnd.position());
         shorter.deleteFiles();
         store.delete(files.transactionIndex());
         verified.forget();
-        end = cut;
+        end = newEnd;
         boundaries = new Boundaries();
         synchronized (this) {
             index = shorter;
         }
-        transactions = new TransactionIndex(store, this, cut.position() == 0);
+        transactions = new TransactionIndex(store, this, newEnd.position() == 0);
         maxTimestamp = largestTimestamp;
-        if (cut.position() == 0) {
+        if (newEnd.position() == 0) {
             times.emptied();
         }
-        flushedPosition = Math.min(flushedPosition, cut.position());
-        bytesSinceEntry = cut.position() - shorter.last(first()).position();
+        flushedPosition = Math.min(flushedPosition, newEnd.position());
+        bytesSinceEntry = newEnd.position() - shorter.last(first()).position();
         sealed = false;
-        cut(cut.position());
+        truncateFile(newEnd.position());
     }
 
     /** Makes writes and truncations durable. */
     public void force() throws IOException {
-        int before = cuts;
+        int before = truncationCount;
         file.force();
-        durableCuts = before;
-    }
-
-    /** Number of truncations; read it before a flush and pass it to {@link #flushed} afterwards. */
-    public int cuts() {
-        return cuts;
+        durableTruncationCount = before;
     }
 
     /**
-     * Everything written up to {@code upTo}, and the first {@code cutsBefore} truncations, are on
-     * disk.
+     * The number of truncations. Read it before a flush, and pass it to {@link #flushed}
+     * afterwards.
      */
-    public void flushed(int upTo, int cutsBefore) {
+    public int cuts() {
+        return truncationCount;
+    }
+
+    /**
+     * Notes that the bytes up to {@code upTo}, and the first {@code truncationsBefore}
+     * truncations, are durable.
+     */
+    public void flushed(int upTo, int truncationsBefore) {
         flushedPosition = upTo;
-        durableCuts = Math.max(durableCuts, cutsBefore);
+        durableTruncationCount = Math.max(durableTruncationCount, truncationsBefore);
     }
 
     /** The end of the bytes that are durable in this segment's file. */
@@ -302,7 +310,7 @@ public final class Segment {
 
     /** Whether bytes that were truncated could come back after a power loss. */
     public boolean hasUnflushedCut() {
-        return durableCuts != cuts;
+        return durableTruncationCount != truncationCount;
     }
 
     public boolean isFlushed() {
@@ -311,62 +319,63 @@ public final class Segment {
 
     /** The index, loaded or rebuilt when needed. */
     public SegmentIndex index() throws IOException {
-        SegmentIndex present = index;
-        return present != null ? present : loadIndex();
+        SegmentIndex current = index;
+        return current != null ? current : loadIndex();
     }
 
     /**
-     * Whether the bytes from the batch of {@code offset} on can be served without a check and
-     * without waiting for the disk; an estimate that itself does neither.
+     * Estimates whether a read that starts at the batch of {@code offset} would neither verify
+     * checksums nor wait for the disk. The estimate itself does neither.
      */
     public boolean isAtHand(long offset, int maxBytes) throws IOException {
-        SegmentIndex present = index;
+        SegmentIndex current = index;
         BatchBoundary to = end;
-        if (present == null && offset != baseOffset()) {
+        if (current == null && offset != baseOffset()) {
             return false;
         }
-        // In a quiet log, the index entry can be so old that its bytes would need a check.
+        // In an idle log, the index entry can be so old that its bytes would need verification.
         BatchBoundary start = boundaries.at(offset);
         if (start == null) {
-            start = present == null ? first() : present.floor(offset, first());
+            start = current == null ? first() : current.floor(offset, first());
         }
         int from = Math.min(start.position(), to.position());
-        int upTo = (int) Math.min(to.position(), (long) from + Math.max(maxBytes, LEAST_BYTES));
+        int upTo = (int) Math.min(to.position(), (long) from + Math.max(maxBytes, MIN_READ_BYTES));
         if (needsCheck(from, upTo)) {
             return false;
         }
         boolean justWritten = !sealed && from >= to.position() - JUST_WRITTEN_BYTES;
         return justWritten
-                || (upTo - from <= MOST_ASKED_BYTES && file.isInMemory(from, upTo - from));
+                || (upTo - from <= MAX_CACHE_CHECK_BYTES && file.isInMemory(from, upTo - from));
     }
 
     private synchronized SegmentIndex loadIndex() throws IOException {
-        SegmentIndex present = index;
-        if (present == null) {
+        SegmentIndex current = index;
+        if (current == null) {
             try {
-                present = SegmentIndex.load(store, files, true);
+                current = SegmentIndex.load(store, files, true);
             } catch (NoDescriptorException later) {
                 throw later;
             } catch (IOException e) {
                 LOGGER.warn(
                         "cannot read the index of {}, so it is rebuilt: {}", path(), e.toString());
             }
-            if (present == null) {
-                present = SegmentLoad.headersOnly(store, files, file, end).index();
+            if (current == null) {
+                current = SegmentLoad.headersOnly(store, files, file, end).index();
             }
-            index = present;
+            index = current;
         }
-        return present;
+        return current;
     }
 
     /**
-     * Releases the index and the descriptor of a sealed segment that nobody has held since the last
-     * call. Otherwise the heap and the memory mappings of a process would limit retention.
+     * Releases the index and the file descriptor of a sealed segment that no reader has retained
+     * since the last call. Otherwise the heap and the memory mappings of a process would limit
+     * retention.
      */
     public void unloadIfIdle() {
         boolean read = recentlyRead;
         recentlyRead = false;
-        if (read || !sealed || holders.get() != 1) {
+        if (read || !sealed || referenceCount.get() != 1) {
             return;
         }
         if (index != null) {
@@ -378,8 +387,8 @@ public final class Segment {
     }
 
     private synchronized void unloadIndex() {
-        SegmentIndex present = index;
-        if (present != null && present.isComplete()) {
+        SegmentIndex current = index;
+        if (current != null && current.isComplete()) {
             index = null;
         }
     }
@@ -391,11 +400,11 @@ public final class Segment {
 
     /** An estimate of the heap that the index takes at present. */
     public long indexHeapBytes() {
-        SegmentIndex present = index;
-        return present == null ? 0 : present.heapBytes(sealed);
+        SegmentIndex current = index;
+        return current == null ? 0 : current.heapBytes(sealed);
     }
 
-    /** Rebuilds the index of a sealed segment from the log, since an entry was wrong. */
+    /** Rebuilds the index of a sealed segment from its batches, after an entry was found wrong. */
     synchronized void rebuildIndex() throws IOException {
         if (sealed) {
             SegmentLoad load = SegmentLoad.headersOnly(store, files, file, end);
@@ -434,29 +443,33 @@ public final class Segment {
         }
     }
 
-    /** Whether the index of this sealed segment is written, so that its files must be right. */
+    /**
+     * Whether this segment is sealed and its index is fully written, so that the index files must
+     * be correct.
+     */
     boolean hasCompleteIndexFiles() {
-        SegmentIndex present = index;
-        return sealed && !retired && (present == null || present.isComplete());
+        SegmentIndex current = index;
+        return sealed && !retired && (current == null || current.isComplete());
     }
 
     /**
-     * Another segment is about to use these file names: this segment's index is not written any
-     * more.
+     * Stops or resumes the writing of this segment's indexes. They must not be written once another
+     * segment is about to use the same file names.
      */
-    public void retire(boolean yes) {
-        retired = yes;
+    public void retire(boolean value) {
+        retired = value;
     }
 
     /**
      * Writes the index entries that are not yet in files, if they are due.
      *
-     * @param lagBytes flushed bytes at the end of an active segment whose entries may wait
+     * @param lagBytes the number of flushed bytes at the end of an active segment whose entries may
+     *     be postponed
      */
     public void persistIndex(int lagBytes) throws IOException {
-        SegmentIndex present = index;
-        if (present != null && !retired) {
-            present.persist(flushedPosition, lagBytes);
+        SegmentIndex current = index;
+        if (current != null && !retired) {
+            current.persist(flushedPosition, lagBytes);
         }
         if (!retired) {
             transactions.persist();
@@ -464,8 +477,9 @@ public final class Segment {
     }
 
     /**
-     * Whether bytes must be checked before they are served: this process has neither written nor
-     * checked them in the last seconds, or the sealed file was changed since.
+     * Whether the bytes must be verified before they are served. They must if this process has
+     * neither written nor verified them in the last seconds, or if the sealed file was modified
+     * since.
      */
     public boolean needsCheck(int from, int to) throws IOException {
         if (sealed) {
@@ -478,7 +492,10 @@ public final class Segment {
         return !verified.covers(from, to, store.uptimeMs());
     }
 
-    /** A file that is dropped or replaced during a read loses its name, not its bytes. */
+    /**
+     * If the segment is dropped or replaced during a read, its path disappears but the open file
+     * stays readable.
+     */
     private long modifiedMs() throws IOException {
         try {
             return store.lastModifiedMs(files.log());
@@ -491,41 +508,41 @@ public final class Segment {
         verified.add(from, to, store.uptimeMs());
     }
 
-    /** Damage was found: all bytes must be checked again. */
+    /** Forgets which bytes were verified, because corruption was found. */
     public void distrust() {
         verified.forget();
     }
 
-    private void stampTimes() throws IOException {
+    private void loadModificationTime() throws IOException {
         long modified = store.lastModifiedMs(files.log());
         sealedModifiedMs = modified;
         times.found(modified);
     }
 
-    /** Keeps the file open; false when it is already closed. */
+    /** Takes a reference that keeps the file open. Returns false if the file is already closed. */
     public boolean retain() {
         while (true) {
-            int present = holders.get();
-            if (present == 0) {
+            int current = referenceCount.get();
+            if (current == 0) {
                 return false;
             }
-            if (holders.compareAndSet(present, present + 1)) {
+            if (referenceCount.compareAndSet(current, current + 1)) {
                 recentlyRead = true;
                 return true;
             }
         }
     }
 
-    /** Releases one hold; the last release closes the file. */
+    /** Releases one reference. The last release closes the file. */
     public void release() {
-        if (holders.decrementAndGet() == 0) {
+        if (referenceCount.decrementAndGet() == 0) {
             closeFile();
         }
     }
 
-    /** Closes the file of a dropped segment for good, unless a reader holds it. */
+    /** Closes the file of a dropped segment permanently, unless a reader has retained it. */
     public boolean closeUnlessHeld() {
-        if (!holders.compareAndSet(1, 0)) {
+        if (!referenceCount.compareAndSet(1, 0)) {
             return false;
         }
         closeFile();
@@ -536,7 +553,7 @@ public final class Segment {
         try {
             file.close();
         } catch (IOException e) {
-            // All important data was forced before: a failed close loses nothing.
+            // All important data was fsynced earlier, so a failed close loses nothing.
             LOGGER.warn("cannot close {}: {}", files.log(), e.getMessage());
         }
     }
@@ -593,7 +610,7 @@ public final class Segment {
     }
 
     /**
-     * Compares the largest timestamp of a segment that was found sealed with its last batches, and
+     * Compares the maximum timestamp of a sealed segment found on disk with its last batches, and
      * rebuilds the index if they differ. Only the first call reads the disk.
      */
     public void confirmMaxTimestamp(SegmentSearch search) throws IOException {
@@ -626,12 +643,15 @@ public final class Segment {
         return times.lastAppendMs();
     }
 
-    /** Time of the first append, -1 before it; after a restart that of the first record. */
+    /**
+     * The time of the first append, or -1 if there was none. After a restart, the timestamp of the
+     * first record.
+     */
     public long firstAppendMs() {
         return times.firstAppendMs(file);
     }
 
-    /** Time from which the age of the first record counts, -1 without one. */
+    /** The time from which the age of the first record counts, or -1 if there is no record. */
     public long oldestMs() {
         return times.oldestMs(file);
     }
@@ -642,10 +662,10 @@ public final class Segment {
     }
 
     /**
-     * Age of the newest record. A record from the future, written when this broker's clock was
-     * ahead, is as old as the time since this was first asked.
+     * The age of the newest record. A record with a future timestamp, written while this broker's
+     * clock was ahead, ages from the first call that saw it.
      *
-     * @param uptimeMs a clock that nobody sets
+     * @param uptimeMs a monotonic clock
      */
     public long ageMs(long nowMs, long uptimeMs) {
         return times.ageMs(maxTimestamp, nowMs, uptimeMs);

@@ -9,11 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds boundaries in segments: by recent boundaries, then by the index and a walk of the headers
- * after its entry. A walk that contradicts the index begins again at the segment's start; when that
- * succeeds the index was wrong and is rebuilt.
+ * Finds batch boundaries in segments. A search first tries the recently used boundaries. It then
+ * looks up the index, and scans the batch headers after the index entry. A scan that contradicts
+ * the index starts again at the beginning of the segment. If that scan succeeds, the index was
+ * wrong and is rebuilt.
  *
- * <p>Any thread; the caller holds the segment.
+ * <p>Any thread may call it. The caller must have retained the segment.
  */
 public final class SegmentSearch {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentSearch.class);
@@ -23,20 +24,23 @@ public final class SegmentSearch {
         this.buffers = buffers;
     }
 
-    /** The use of a walk that begins at a boundary. */
+    /** An operation on a scan that begins at a batch boundary. */
     private interface Steps<T> {
         T take(BatchWalk walk) throws IOException, CorruptBatchException;
     }
 
-    /** Start of the batch that holds {@code offset}, which is at most that of {@code end}. */
-    public BatchBoundary locate(Segment segment, long offset, Boundaries known, BatchBoundary end)
+    /**
+     * The start of the batch that contains {@code offset}, which must not exceed the offset of
+     * {@code end}.
+     */
+    public BatchBoundary locate(Segment segment, long offset, Boundaries boundaries, BatchBoundary end)
             throws IOException, CorruptBatchException {
         if (offset == end.offset()) {
             return end;
         }
-        BatchBoundary met = offset < segment.baseOffset() ? null : known.at(offset);
-        if (met != null && met.position() <= end.position()) {
-            return met;
+        BatchBoundary cached = offset < segment.baseOffset() ? null : boundaries.at(offset);
+        if (cached != null && cached.position() <= end.position()) {
+            return cached;
         }
         BatchBoundary first = segment.first();
         BatchBoundary from =
@@ -61,19 +65,19 @@ public final class SegmentSearch {
     }
 
     /**
-     * The last boundary at most {@code maxBytes} behind {@code from}, at most {@code top}; earlier
-     * when a batch before it is damaged.
+     * The last boundary that is at most {@code maxBytes} after {@code from}, and not after {@code
+     * upperBound}. If an earlier batch is corrupt, the result may be the start of that batch.
      */
-    public BatchBoundary cut(Segment segment, BatchBoundary from, BatchBoundary top, int maxBytes)
+    public BatchBoundary cut(Segment segment, BatchBoundary from, BatchBoundary upperBound, int maxBytes)
             throws IOException, CorruptBatchException {
         long limit = (long) from.position() + maxBytes;
         BatchBoundary near = segment.index().floorByPosition(limit, from);
         BatchBoundary start = near.position() > from.position() ? near : from;
         ByteBuffer window = buffers.take();
         try {
-            return lastWithin(open(segment, start, top, window), limit, start);
+            return lastWithin(open(segment, start, upperBound, window), limit, start);
         } catch (CorruptBatchException e) {
-            return lastGood(open(segment, from, top, window), limit, from);
+            return lastValid(open(segment, from, upperBound, window), limit, from);
         } finally {
             buffers.giveBack(window);
         }
@@ -88,7 +92,7 @@ public final class SegmentSearch {
         return last;
     }
 
-    private static BatchBoundary lastGood(BatchWalk walk, long limit, BatchBoundary start)
+    private static BatchBoundary lastValid(BatchWalk walk, long limit, BatchBoundary start)
             throws IOException, CorruptBatchException {
         BatchBoundary last = start;
         try {
@@ -104,13 +108,13 @@ public final class SegmentSearch {
     }
 
     /** The boundary after the batch at {@code from}. */
-    public BatchBoundary afterFirst(Segment segment, BatchBoundary from, BatchBoundary top)
+    public BatchBoundary afterFirst(Segment segment, BatchBoundary from, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
         return walkFrom(
                 segment,
                 from,
                 from,
-                top,
+                upperBound,
                 walk -> {
                     walk.next();
                     return walk.after();
@@ -118,20 +122,20 @@ public final class SegmentSearch {
     }
 
     /**
-     * The first batch with a timestamp at or after {@code timestampMs} that ends at or behind
-     * {@code fromOffset}.
+     * The first batch that has a timestamp at or after {@code timestampMs}, and whose last offset
+     * is at or after {@code fromOffset}.
      */
     public @Nullable FoundBatch firstStamped(
-            Segment segment, long timestampMs, long fromOffset, BatchBoundary top)
+            Segment segment, long timestampMs, long fromOffset, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
         BatchBoundary first = segment.first();
         BatchBoundary from = segment.index().floorByTimestamp(timestampMs, first);
         AtomicReference<@Nullable FoundBatch> found = new AtomicReference<>();
         walkFrom(
                 segment,
-                from.position() > top.position() ? first : from,
+                from.position() > upperBound.position() ? first : from,
                 first,
-                top,
+                upperBound,
                 walk -> {
                     found.set(null);
                     while (found.get() == null && walk.next()) {
@@ -149,17 +153,20 @@ public final class SegmentSearch {
                 walk.baseOffset(), walk.nextOffset() - 1, walk.maxTimestamp(), walk.leaderEpoch());
     }
 
-    /** Largest timestamp below {@code top}, {@link Long#MIN_VALUE} when there is no batch. */
-    public long maxTimestamp(Segment segment, BatchBoundary top)
+    /**
+     * The maximum timestamp before {@code upperBound}, or {@link Long#MIN_VALUE} if there is no
+     * batch.
+     */
+    public long maxTimestamp(Segment segment, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
         SegmentIndex index = segment.index();
-        long before = index.timestampBefore(top.position());
-        BatchBoundary near = index.floorByPosition(top.position(), segment.first());
+        long before = index.timestampBefore(upperBound.position());
+        BatchBoundary near = index.floorByPosition(upperBound.position(), segment.first());
         return walkFrom(
                 segment,
                 near,
                 segment.first(),
-                top,
+                upperBound,
                 walk -> {
                     long largest = walk.position() == near.position() ? before : Long.MIN_VALUE;
                     while (walk.next()) {
@@ -169,14 +176,14 @@ public final class SegmentSearch {
                 });
     }
 
-    /** As {@link #maxTimestamp(Segment, BatchBoundary)}, from the boundary {@code from} on. */
-    public long maxTimestamp(Segment segment, BatchBoundary from, BatchBoundary top)
+    /** As {@link #maxTimestamp(Segment, BatchBoundary)}, but starts at {@code from}. */
+    public long maxTimestamp(Segment segment, BatchBoundary from, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
         return walkFrom(
                 segment,
                 from,
                 from,
-                top,
+                upperBound,
                 walk -> {
                     long largest = Long.MIN_VALUE;
                     while (walk.next()) {
@@ -187,10 +194,11 @@ public final class SegmentSearch {
     }
 
     /**
-     * Checks the checksums and epochs of the batches between two boundaries.
+     * Verifies the checksums and leader epochs of the batches between two boundaries.
      *
-     * @return end of the good batches: {@code to}, or less when a later batch is damaged
-     * @throws CorruptBatchException when the first batch is damaged
+     * @return the end of the valid batches: {@code to}, or an earlier boundary if a batch after the
+     *     first is corrupt
+     * @throws CorruptBatchException if the first batch is corrupt
      */
     public Verified verify(
             Segment segment,
@@ -200,35 +208,38 @@ public final class SegmentSearch {
             SegmentLoad.Listener listener)
             throws IOException, CorruptBatchException {
         ByteBuffer window = buffers.take(to.position() - from.position());
-        BatchBoundary good = from;
+        BatchBoundary validEnd = from;
         try {
             BatchWalk walk = open(segment, from, to, window);
             while (walk.next()) {
                 walk.checkCrc();
                 checkEpoch(segment, epochs, walk);
                 listener.checked(walk);
-                good = walk.after();
+                validEnd = walk.after();
             }
-            return new Verified(good, null);
+            return new Verified(validEnd, null);
         } catch (CorruptBatchException e) {
-            if (good.equals(from)) {
+            if (validEnd.equals(from)) {
                 throw e;
             }
-            return new Verified(good, e.damage());
+            return new Verified(validEnd, e.damage());
         } finally {
             buffers.giveBack(window);
         }
     }
 
     /**
-     * Outcome of a check.
+     * The result of a verification.
      *
-     * @param end boundary after the last good batch
-     * @param damage the damage after it, null when the whole range is good
+     * @param end the boundary after the last valid batch
+     * @param damage the corruption after that batch; null if the whole range is valid
      */
     public record Verified(BatchBoundary end, @Nullable Damage damage) {}
 
-    /** The checksum does not cover the epoch, so it is compared with the checkpoint. */
+    /**
+     * The checksum does not cover the leader epoch, so the epoch is compared with the log's leader
+     * epoch checkpoint.
+     */
     private static void checkEpoch(Segment segment, LeaderEpochs epochs, BatchWalk walk)
             throws CorruptBatchException {
         int expected = epochs.epochAt(walk.baseOffset());
@@ -246,20 +257,20 @@ public final class SegmentSearch {
     private <T> T walkFrom(
             Segment segment,
             BatchBoundary from,
-            BatchBoundary safe,
-            BatchBoundary top,
+            BatchBoundary fallback,
+            BatchBoundary upperBound,
             Steps<T> steps)
             throws IOException, CorruptBatchException {
         ByteBuffer window = buffers.take();
         try {
             try {
-                return steps.take(open(segment, from, top, window));
+                return steps.take(open(segment, from, upperBound, window));
             } catch (CorruptBatchException e) {
-                if (from.equals(safe)) {
+                if (from.equals(fallback)) {
                     throw e;
                 }
             }
-            T result = steps.take(open(segment, safe, top, window));
+            T result = steps.take(open(segment, fallback, upperBound, window));
             LOGGER.warn("the index of {} has a wrong entry and is being rebuilt", segment.path());
             segment.rebuildIndex();
             return result;
@@ -269,7 +280,7 @@ public final class SegmentSearch {
     }
 
     private static BatchWalk open(
-            Segment segment, BatchBoundary from, BatchBoundary top, ByteBuffer window) {
-        return new BatchWalk(segment.file(), segment.path(), from, top.position(), window);
+            Segment segment, BatchBoundary from, BatchBoundary upperBound, ByteBuffer window) {
+        return new BatchWalk(segment.file(), segment.path(), from, upperBound.position(), window);
     }
 }

@@ -8,9 +8,12 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A run of whole batches of one segment; holds the segment until it is released. */
+/**
+ * A range of whole batches in one segment. The slice retains the segment until the slice is
+ * released.
+ */
 public final class SegmentSlice implements RecordsSlice {
-    private static final int PIECE_BYTES = 128 << 10;
+    private static final int CHUNK_BYTES = 128 << 10;
 
     private final Segment segment;
     private final int position;
@@ -18,10 +21,10 @@ public final class SegmentSlice implements RecordsSlice {
     private final long endOffset;
     private final AtomicBoolean released = new AtomicBoolean();
 
-    /** Stays open until the release; only the slice's owner sets it. */
+    /** Stays open until the slice is released. Only the slice's owner sets it. */
     private volatile @Nullable FileChannel channel;
 
-    /** Takes over one hold on the segment from the caller. */
+    /** Takes over one reference to the segment from the caller. */
     public SegmentSlice(Segment segment, BatchBoundary from, BatchBoundary to) {
         this.segment = segment;
         this.position = from.position();
@@ -33,7 +36,7 @@ public final class SegmentSlice implements RecordsSlice {
         return segment;
     }
 
-    /** The offset behind its last batch. */
+    /** The offset after the last batch. */
     public long endOffset() {
         return endOffset;
     }
@@ -58,17 +61,17 @@ public final class SegmentSlice implements RecordsSlice {
 
     @Override
     public void read(int from, ByteBuffer target) throws IOException {
-        int wanted = Math.min(target.remaining(), sizeBytes - from);
+        int length = Math.min(target.remaining(), sizeBytes - from);
         int limit = target.limit();
-        target.limit(target.position() + wanted);
+        target.limit(target.position() + length);
         try {
             if (segment.file().readRecent(target, position + from)) {
                 return;
             }
             int count = segment.file().read(target, (long) position + from);
-            if (count < wanted) {
+            if (count < length) {
                 throw new EOFException(
-                        segment.path() + " ends before " + (position + from + wanted));
+                        segment.path() + " ends before " + (position + from + length));
             }
         } finally {
             target.limit(limit);
@@ -80,9 +83,9 @@ public final class SegmentSlice implements RecordsSlice {
         if (segment.file().isInMemory(position, sizeBytes)) {
             return;
         }
-        ByteBuffer piece = ByteBuffer.allocate(Math.min(sizeBytes, PIECE_BYTES));
-        for (int from = 0; from < sizeBytes; from += piece.capacity()) {
-            read(from, piece.clear());
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(sizeBytes, CHUNK_BYTES));
+        for (int from = 0; from < sizeBytes; from += chunk.capacity()) {
+            read(from, chunk.clear());
         }
     }
 
