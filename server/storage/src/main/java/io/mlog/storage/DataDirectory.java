@@ -483,7 +483,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Creates empty logs durably, in parallel on {@code threads}, and waits for all results. */
     public void createLogs(List<NewLog> logs, Executor threads) {
         if (diskSpace.full()) {
-            // On a full disk, a new partition gets its files now, so its creation reports the error.
+            // On a full disk, new files are not deferred, so the creation reports the error.
             logs.forEach(log -> log.mayDefer &= deferredLogs.contains(log.name));
         }
         new LogCreator(
