@@ -63,19 +63,19 @@ public final class DiskPartitionStore implements PartitionStore {
     private final DeletedReplicas deleted;
     private final KeptCleanup cleanup;
 
-    /** The logs of undeleted topics that the start has found, and that are not hosted yet. */
+    /** The replicas of undeleted topics that were found at startup and are not hosted yet. */
     private final Set<TopicIdPartition> foundAtStart = new HashSet<>();
 
-    /** The kept directories that cannot be brought back until the disk has space. */
-    private final Set<TopicPartition> returnsWithoutSpace = new HashSet<>();
+    /** The partitions whose kept directories cannot be restored until the disk has free space. */
+    private final Set<TopicPartition> restoresAwaitingSpace = new HashSet<>();
 
-    private MetadataImage latest = MetadataImage.EMPTY;
+    private MetadataImage latestImage = MetadataImage.EMPTY;
 
     /**
      * The broker's configuration of logs.
      *
      * @param producers creates the producer state of each partition
-     * @param topicDefaults values for what topics do not set
+     * @param topicDefaults default values for the configs that a topic does not set
      */
     public record Tuning(ProducerBudget producers, Supplier<Map<String, String>> topicDefaults) {}
 
@@ -92,7 +92,7 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     /**
-     * Opens nothing yet.
+     * Creates the store without opening any log.
      *
      * @param context shared services of the partitions
      * @param recovery runs the opening of logs, in parallel if possible
@@ -118,7 +118,7 @@ public final class DiskPartitionStore implements PartitionStore {
 
     @Override
     public List<TopicIdPartition> recover(MetadataImage image) throws IOException {
-        List<LogToOpen> wanted = new ArrayList<>();
+        List<LogToOpen> toOpen = new ArrayList<>();
         List<ProducerStates> states = new ArrayList<>();
         Map<TopicId, LogConfig> configs = new HashMap<>();
         for (FoundPartition found : directory.found(recovery)) {
@@ -139,25 +139,28 @@ public final class DiskPartitionStore implements PartitionStore {
             }
             ProducerStates producers = tuning.producers.open(found.topicPartition());
             states.add(producers);
-            wanted.add(
+            toOpen.add(
                     new LogToOpen(
                             found,
                             configs.computeIfAbsent(topic.id(), id -> logConfig(settings(topic))),
                             new ReplayedProducers(producers, context.clock())));
         }
         directory.withoutFiles().forEach(empty -> reviewEmpty(image, empty));
-        List<OpenedLog> opened = directory.openLogs(wanted, recovery, progress);
+        List<OpenedLog> opened = directory.openLogs(toOpen, recovery, progress);
         for (int i = 0; i < opened.size(); i++) {
-            keep(opened.get(i), states.get(i));
+            recordOpenResult(opened.get(i), states.get(i));
         }
-        deleteMoved(image);
+        deleteReassigned(image);
         return suspects(image);
     }
 
-    /** A replica without files is created again when it is opened, if it still belongs here. */
+    /**
+     * Handles a replica that has no files. If it is still assigned to this broker, its log is
+     * created again when it is opened.
+     */
     private void reviewEmpty(MetadataImage image, FoundPartition empty) {
         TopicPartition name = empty.topicPartition();
-        boolean mine =
+        boolean assignedHere =
                 image.topic(name.topic()).filter(it -> it.id().equals(empty.topicId())).isPresent()
                         && image.partition(name)
                                 .filter(it -> it.replicas().contains(context.self().brokerId()))
@@ -165,12 +168,15 @@ public final class DiskPartitionStore implements PartitionStore {
         if (DeletedReplicas.wasDeleted(image, empty)
                 && !directory.kept().hasWhole(DeletedReplicas.idOf(empty))) {
             deleted.add(image, directory.keptTransitions().closed(empty));
-        } else if (!mine) {
+        } else if (!assignedHere) {
             directory.forget(empty);
         }
     }
 
-    /** Metadata that has overruled this broker's is no evidence that a replica was reassigned. */
+    /**
+     * Whether the replica is not assigned to this broker, but the cluster has overruled this
+     * broker's own metadata log. The missing assignment is then no evidence of a reassignment.
+     */
     private boolean isOverruled(FoundPartition found, TopicImage topic) throws IOException {
         return !topic.partitions()
                         .get(found.topicPartition().partition())
@@ -181,21 +187,21 @@ public final class DiskPartitionStore implements PartitionStore {
                         .anyMatch(name -> name.startsWith(SetAsideData.OVERRULED));
     }
 
-    private void keep(OpenedLog opened, ProducerStates producers) {
+    private void recordOpenResult(OpenedLog opened, ProducerStates producers) {
         TopicPartition name = opened.partition().topicPartition();
         switch (opened) {
             case OpenedLog.Ready ready ->
                     recovered.put(name, new Recovered(ready.log(), producers, ready.report()));
-            case OpenedLog.Failed not -> {
+            case OpenedLog.Failed failure -> {
                 producers.account().close();
-                failed.put(name, new FailedLog(not, context.timer().nowMs()));
+                failed.put(name, new FailedLog(failure, context.timer().nowMs()));
             }
         }
     }
 
     private void setAside(FoundPartition unknown) {
         if (!unknown.isInPlace()) {
-            return; // Somebody's copy of a partition that is deleted.
+            return; // A copy that someone made of a deleted partition's directory.
         }
         try {
             Path aside = directory.setAside(unknown);
@@ -213,27 +219,27 @@ public final class DiskPartitionStore implements PartitionStore {
         }
     }
 
-    /** Deletes replicas that a reassignment moved away while this broker was down. */
-    private void deleteMoved(MetadataImage image) {
+    /** Deletes replicas that were reassigned to other brokers while this broker was offline. */
+    private void deleteReassigned(MetadataImage image) {
         Map<TopicPartition, PartitionLog> moved = new TreeMap<>();
         recovered.forEach((name, found) -> {
-            boolean mine =
+            boolean assignedHere =
                     image.partition(name)
                             .filter(known -> known.replicas().contains(context.self().brokerId()))
                             .isPresent();
-            if (!mine) {
+            if (!assignedHere) {
                 found.producers.account().close();
                 moved.put(name, found.log);
             }
         });
         moved.keySet().forEach(recovered::remove);
-        moved.forEach((name, log) -> deleteMoved(image, name, log));
+        moved.forEach((name, log) -> deleteReassigned(image, name, log));
     }
 
-    private void deleteMoved(MetadataImage image, TopicPartition name, PartitionLog log) {
+    private void deleteReassigned(MetadataImage image, TopicPartition name, PartitionLog log) {
         KeptImage.Returned returned = image.kept().returned().get(log.topicId());
         if (returned != null && log.latestEpoch() < returned.leaderEpoch()) {
-            // The topic may have come back without this replica, and without its records.
+            // The topic may have been undeleted without this replica, and without its records.
             long highWatermark = directory.highWatermark(log);
             deleted.add(
                     image,
@@ -254,18 +260,18 @@ public final class DiskPartitionStore implements PartitionStore {
     private List<TopicIdPartition> suspects(MetadataImage image) {
         List<TopicIdPartition> suspects = new ArrayList<>();
         List<String> losses = new ArrayList<>();
-        boolean aloneInSync = false;
+        boolean soleIsrMemberOfAny = false;
         for (TopicImage topic : new TreeMap<>(image.topicsByName()).values()) {
             for (PartitionImage partition : topic.partitions()) {
-                aloneInSync |= partition.isr().equals(List.of(context.self().brokerId()));
+                soleIsrMemberOfAny |= partition.isr().equals(List.of(context.self().brokerId()));
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());
                 if (partition.replicas().contains(context.self().brokerId())
-                        && hasLost(name, topic.id(), partition, losses)) {
+                        && mayHaveLostRecords(name, topic.id(), partition, losses)) {
                     suspects.add(new TopicIdPartition(topic.id(), partition.partition()));
                 }
             }
         }
-        if (directory.hadCorruptJournal() && aloneInSync) {
+        if (directory.hadCorruptJournal() && soleIsrMemberOfAny) {
             losses.add(
                     0,
                     "the journal was corrupt or truncated, so partitions without another in-sync replica may lack their last records");
@@ -274,8 +280,11 @@ public final class DiskPartitionStore implements PartitionStore {
         return suspects;
     }
 
-    /** Adds a line to {@code losses} unless another in-sync replica has the missing records. */
-    private boolean hasLost(
+    /**
+     * Whether the replica may lack records that it had before the restart. Adds a line to {@code
+     * losses} unless another in-sync replica has the missing records.
+     */
+    private boolean mayHaveLostRecords(
             TopicPartition name, TopicId id, PartitionImage partition, List<String> losses) {
         if (failed.containsKey(name)) {
             return true;
@@ -284,38 +293,38 @@ public final class DiskPartitionStore implements PartitionStore {
         if (found == null && directory.kept().has(new TopicIdPartition(id, name.partition()))) {
             return directory.hadCorruptJournal();
         }
-        long promised = directory.promisedOffset(name, id);
-        long end = found == null ? 0 : found.log.logEndOffset();
-        boolean alone = partition.isr().equals(List.of(context.self().brokerId()));
-        if (end < promised) {
+        long guaranteedOffset = directory.promisedOffset(name, id);
+        long logEndOffset = found == null ? 0 : found.log.logEndOffset();
+        boolean soleIsrMember = partition.isr().equals(List.of(context.self().brokerId()));
+        if (logEndOffset < guaranteedOffset) {
             LOG.warn(
                     "the log of {} ends at offset {}, but previously held all records below offset {}: this replica does not count as in sync",
                     name,
-                    end,
-                    promised);
-            if (alone) {
+                    logEndOffset,
+                    guaranteedOffset);
+            if (soleIsrMember) {
                 losses.add(
                         "the log of "
                                 + name
                                 + " ended at offset "
-                                + end
+                                + logEndOffset
                                 + " instead of "
-                                + promised);
+                                + guaranteedOffset);
             }
-        } else if (alone && found != null && found.report.cutEmptiedSegment()) {
+        } else if (soleIsrMember && found != null && found.report.cutEmptiedSegment()) {
             losses.add(
                     "the log of "
                             + name
                             + " had a segment of zeros at offset "
-                            + end
+                            + logEndOffset
                             + "; it contained fsynced records only if a file system repair has emptied it");
         }
-        return end < promised || directory.hadCorruptJournal();
+        return logEndOffset < guaranteedOffset || directory.hadCorruptJournal();
     }
 
     @Override
     public void follow(MetadataImage image) {
-        latest = image;
+        latestImage = image;
         for (FailedLog log : List.copyOf(failed.values())) {
             FoundPartition found = log.partition();
             if (found.isInPlace() && DeletedReplicas.wasDeleted(image, found)) {
@@ -327,7 +336,7 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     private void retry() {
-        if (deleted.retry(latest)) {
+        if (deleted.retry(latestImage)) {
             cleanup.searchAgain();
         }
     }
@@ -335,7 +344,7 @@ public final class DiskPartitionStore implements PartitionStore {
     @Override
     public List<TopicId> cleanUp(HostedPartitions hosted) {
         retry();
-        return cleanup.step(latest, hosted);
+        return cleanup.step(latestImage, hosted);
     }
 
     @Override
@@ -343,7 +352,7 @@ public final class DiskPartitionStore implements PartitionStore {
         Map<TopicId, TopicSettings> settings = new HashMap<>();
         List<NewLog> missing = new ArrayList<>();
         List<Opened> opened = new ArrayList<>();
-        deleted.expect(latest, replicas.stream().filter(this::hasNoLog).toList());
+        deleted.expect(latestImage, replicas.stream().filter(this::hasNoLog).toList());
         for (ImageDelta.Replica each : replicas) {
             TopicImage topic = each.topic();
             opened.add(
@@ -363,15 +372,16 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     /**
-     * Adds a log that does not exist to {@code missing}; the result is valid after its creation.
+     * Opens one replica. A log that does not exist yet is added to {@code missing}, and the result
+     * is then valid only after that log has been created.
      */
     private Opened open(ImageDelta.Replica replica, TopicSettings settings, List<NewLog> missing) {
         TopicPartition name = replica.name();
         TopicImage topic = replica.topic();
         try {
-            tryAgain(name, topic, settings);
+            retryFailedLog(name, topic, settings);
             if (hasNoLog(replica)) {
-                bringBack(replica, settings);
+                restoreKept(replica, settings);
             }
         } catch (IOException failure) {
             return () -> {
@@ -403,14 +413,14 @@ public final class DiskPartitionStore implements PartitionStore {
         return !recovered.containsKey(replica.name()) && !failed.containsKey(replica.name());
     }
 
-    /** Opens the replica's kept directory, if it has one. */
-    private void bringBack(ImageDelta.Replica replica, TopicSettings settings) throws IOException {
-        returnsWithoutSpace.remove(replica.name());
+    /** Restores and opens the replica's kept directory, if it has one. */
+    private void restoreKept(ImageDelta.Replica replica, TopicSettings settings) throws IOException {
+        restoresAwaitingSpace.remove(replica.name());
         FoundPartition found;
         try {
-            found = deleted.bringBack(latest, replica).orElse(null);
+            found = deleted.bringBack(latestImage, replica).orElse(null);
         } catch (NoSpaceException full) {
-            returnsWithoutSpace.add(replica.name());
+            restoresAwaitingSpace.add(replica.name());
             throw full;
         }
         if (found != null) {
@@ -421,42 +431,45 @@ public final class DiskPartitionStore implements PartitionStore {
                                     found,
                                     logConfig(settings),
                                     new ReplayedProducers(producers, context.clock())));
-            keep(opened, producers);
-            if (opened instanceof OpenedLog.Failed not) {
-                throw new IOException(not.reason());
+            recordOpenResult(opened, producers);
+            if (opened instanceof OpenedLog.Failed failure) {
+                throw new IOException(failure.reason());
             }
         }
     }
 
-    /** Opens a log that could not be opened at the start; one of an earlier topic is put aside. */
-    private void tryAgain(TopicPartition name, TopicImage topic, TopicSettings settings)
+    /**
+     * Retries opening a log that failed to open, if the retry is due. A log that belongs to an
+     * earlier topic with the same name is set aside instead.
+     */
+    private void retryFailedLog(TopicPartition name, TopicImage topic, TopicSettings settings)
             throws IOException {
-        FailedLog late = failed.get(name);
-        if (late == null) {
+        FailedLog failedLog = failed.get(name);
+        if (failedLog == null) {
             return;
         }
-        if (!late.partition().topicId().equals(topic.id())) {
-            directory.setAside(late.partition());
-        } else if (late.isDue(context.timer().nowMs())) {
+        if (!failedLog.partition().topicId().equals(topic.id())) {
+            directory.setAside(failedLog.partition());
+        } else if (failedLog.isDue(context.timer().nowMs())) {
             ProducerStates producers = tuning.producers.open(name);
             OpenedLog opened =
                     directory.openAgain(
                             new LogToOpen(
-                                    late.partition(),
+                                    failedLog.partition(),
                                     logConfig(settings),
                                     new ReplayedProducers(producers, context.clock())));
-            if (opened instanceof OpenedLog.Failed still) {
+            if (opened instanceof OpenedLog.Failed failure) {
                 producers.account().close();
-                late.failedAgain(still, context.timer().nowMs());
+                failedLog.failedAgain(failure, context.timer().nowMs());
                 PartitionImage partition = topic.partitions().get(name.partition());
                 if (partition.hasLeader() && !partition.countsOn(context.self().brokerId())) {
-                    directory.moveOutUnreadable(still);
+                    directory.moveOutUnreadable(failure);
                 }
-                throw new IOException(late.reason());
+                throw new IOException(failedLog.reason());
             }
-            keep(opened, producers);
+            recordOpenResult(opened, producers);
         } else {
-            throw new IOException(late.reason());
+            throw new IOException(failedLog.reason());
         }
         failed.remove(name);
     }
@@ -476,7 +489,7 @@ public final class DiskPartitionStore implements PartitionStore {
                         new PartitionSettings(settings),
                         directory.highWatermark(log),
                         context);
-        KeptImage.Returned returned = latest.kept().returned().get(topicId);
+        KeptImage.Returned returned = latestImage.kept().returned().get(topicId);
         if (returned != null) {
             partition.undeleted(
                     new Undeletion(
@@ -490,7 +503,7 @@ public final class DiskPartitionStore implements PartitionStore {
     @Override
     public boolean awaitsSpace(TopicPartition name) {
         FailedLog log = failed.get(name);
-        return (log != null && log.lacksSpace()) || returnsWithoutSpace.contains(name);
+        return (log != null && log.lacksSpace()) || restoresAwaitingSpace.contains(name);
     }
 
     @Override
@@ -502,10 +515,10 @@ public final class DiskPartitionStore implements PartitionStore {
     public void delete(Partition partition, boolean reassigned) throws IOException {
         TopicId id = partition.topicId();
         boolean mayBeUndeleted =
-                latest.level() >= MetadataLevel.KEPT_TOPICS && latest.topic(id).isPresent();
-        if (!reassigned && (latest.kept().topic(id).isPresent() || mayBeUndeleted)) {
+                latestImage.level() >= MetadataLevel.KEPT_TOPICS && latestImage.topic(id).isPresent();
+        if (!reassigned && (latestImage.kept().topic(id).isPresent() || mayBeUndeleted)) {
             // The producer state is saved with the log, so it is released afterwards.
-            deleted.keep(latest, partition);
+            deleted.keep(latestImage, partition);
             partition.maintenance().releaseProducers();
             return;
         }

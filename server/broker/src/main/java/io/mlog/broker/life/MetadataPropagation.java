@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks how far the other brokers have acted on the metadata. Any thread; does not block. */
+/** Waits for the other brokers to apply a metadata change. Thread-safe; does not block. */
 public final class MetadataPropagation {
     private final int self;
     private final MetadataLog log;
     private final BrokerClient client;
 
-    /** The other brokers of the cluster that {@code log} describes. */
+    /** Takes the list of brokers from the current image of {@code log}. */
     public MetadataPropagation(int self, MetadataLog log, BrokerClient client) {
         this.self = self;
         this.log = log;
@@ -22,15 +22,15 @@ public final class MetadataPropagation {
     }
 
     /**
-     * Completes once every other broker in service has acted on the command at {@code index}, or
-     * after {@code timeoutMs}, so that a dead broker that is not fenced yet delays callers no
-     * longer than that. Never fails.
+     * Completes once every other active broker has applied the command at {@code index}, or after
+     * {@code timeoutMs}. The timeout bounds the delay caused by a broker that has failed but is not
+     * fenced yet. Never completes exceptionally.
      */
     public CompletableFuture<?> actedOn(long index, int timeoutMs) {
-        List<CompletableFuture<?>> answers = new ArrayList<>();
+        List<CompletableFuture<?>> responses = new ArrayList<>();
         for (BrokerImage broker : log.image().brokers().values()) {
             if (broker.id() != self && broker.active()) {
-                answers.add(
+                responses.add(
                         client.call(
                                         broker.rpcAddress(),
                                         new AwaitMetadata.Request(index, timeoutMs),
@@ -38,6 +38,6 @@ public final class MetadataPropagation {
                                 .exceptionally(failure -> null));
             }
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new));
     }
 }

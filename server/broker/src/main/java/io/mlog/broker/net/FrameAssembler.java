@@ -7,70 +7,77 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts one connection's bytes into frames. Owner: the connection's event loop.
+ * Splits one connection's bytes into frames. Owner: the connection's event loop.
  *
  * <p>A frame that arrived complete in one read is not copied. A frame that spans several reads is
- * collected in its own buffer, which grows with the received bytes: never beyond {@value #GROWTH}
- * times their number, unless it is the frame's turn in the {@link FrameBudget}. So a peer that only
- * announces a long frame takes no memory; and {@link #target} lets the socket read straight into
- * that buffer.
+ * collected in its own buffer, and {@link #target} lets the socket read directly into that buffer.
+ * The buffer grows to at most {@value #GROWTH} times the bytes received so far, unless it is the
+ * frame's turn in the {@link FrameBudget}. A peer that only announces a long frame therefore uses
+ * no memory.
  *
- * <p>A frame longer than the limit either ends the stream, or its beginning is kept and the rest
- * dropped as it arrives, so that the peer can be told and the stream goes on.
+ * <p>A frame that exceeds the size limit either ends the stream, or its prefix is kept and the rest
+ * is discarded as it arrives. In the second case the peer can get an error response, and the stream
+ * continues.
  *
- * <p>Holds no buffer while it waits for the next frame to begin.
+ * <p>The assembler holds no buffer while it waits for the next frame to begin.
  */
 final class FrameAssembler {
     /** Capacity of a partial frame's buffer, as a multiple of its received bytes. */
     static final int GROWTH = 4;
 
-    /** What is kept of a frame that is too long: its header, and the names that follow it. */
+    /** The prefix that is kept of an oversized frame: its header, and the names that follow it. */
     static final int BEGINNING_BYTES = 64 << 10;
 
     private final ByteBufAllocator allocator;
     private final FrameBudget.Claim budget;
     private int maxFrameBytes;
-    private final boolean keepsBeginnings;
+    private final boolean keepsOversizedPrefix;
 
     /** Bytes received and not yet processed. */
     private @Nullable ByteBuf received;
 
-    /** The frame being collected, or a complete one that the caller uses. */
+    /** The frame being collected, or a complete frame that the caller is still using. */
     private @Nullable ByteBuf partial;
 
     private int partialLength;
 
-    /** Length of the frame of which {@link #partial} is the beginning; 0 when it is all of it. */
-    private int wholeLength;
+    /** The full length of an oversized frame whose prefix is in {@link #partial}; otherwise 0. */
+    private int oversizedLength;
 
-    /** Bytes of that frame that are still to be dropped. */
-    private int toDrop;
+    /** The bytes of the oversized frame that remain to be discarded. */
+    private int bytesToDiscard;
 
     private boolean waitsForMemory;
 
-    /** Bytes of a length field that arrived in pieces, and their number. */
+    /**
+     * The value so far of a length field that arrives in pieces. {@link #lengthBytes} counts the
+     * bytes received.
+     */
     private int lengthSoFar;
 
     private int lengthBytes;
 
     /**
-     * @param keepsBeginnings whether {@link #next} gives the beginning of a frame that is too long,
-     *     and does not throw
-     * @param whenMemory called on any thread when it is this assembler's turn to get memory
+     * @param keepsOversizedPrefix whether {@link #next} returns the prefix of an oversized frame
+     *     instead of throwing
+     * @param onMemoryAvailable called on any thread when it is this assembler's turn to get memory
      */
     FrameAssembler(
             ByteBufAllocator allocator,
             FrameBudget budget,
             int maxFrameBytes,
-            boolean keepsBeginnings,
-            Runnable whenMemory) {
+            boolean keepsOversizedPrefix,
+            Runnable onMemoryAvailable) {
         this.allocator = allocator;
-        this.budget = budget.new Claim(whenMemory);
+        this.budget = budget.new Claim(onMemoryAvailable);
         this.maxFrameBytes = maxFrameBytes;
-        this.keepsBeginnings = keepsBeginnings;
+        this.keepsOversizedPrefix = keepsOversizedPrefix;
     }
 
-    /** The buffer into which the next bytes may be read directly; null: any other buffer. */
+    /**
+     * The buffer into which the next bytes may be read directly, or null if the caller must use
+     * another buffer.
+     */
     @Nullable ByteBuf target() {
         return received == null
                         && partial != null
@@ -80,7 +87,10 @@ final class FrameAssembler {
                 : null;
     }
 
-    /** Takes received bytes; the buffer may be {@link #target} itself, with bytes appended. */
+    /**
+     * Takes ownership of received bytes. The buffer may be the {@link #target}, with bytes
+     * appended.
+     */
     @SuppressWarnings("ReferenceEquality") // Compares the buffers themselves, not their bytes.
     void feed(ByteBuf bytes) {
         if (bytes == partial || !bytes.isReadable()) {
@@ -93,8 +103,8 @@ final class FrameAssembler {
     }
 
     /**
-     * The next complete frame's payload, or null when more bytes are needed. The caller may change
-     * it, and may use it until the next call of any method here.
+     * Returns the payload of the next complete frame, or null if more bytes are needed. The caller
+     * may modify the payload, and may use it until the next call of any method of this class.
      *
      * @throws BadFrameException when the stream cannot be read any further
      */
@@ -107,9 +117,9 @@ final class FrameAssembler {
             return null;
         }
         if (length > maxFrameBytes) {
-            wholeLength = length;
+            oversizedLength = length;
             int kept = Math.min(maxFrameBytes, BEGINNING_BYTES);
-            toDrop = length - kept;
+            bytesToDiscard = length - kept;
             beginPartial(kept);
             return next();
         }
@@ -124,16 +134,16 @@ final class FrameAssembler {
     }
 
     /**
-     * The length of the frame of which {@link #next} has just given the beginning only, since it is
-     * too long; 0 after a whole frame.
+     * The full length of the oversized frame whose prefix {@link #next} has just returned, or 0 if
+     * it returned a whole frame.
      */
     int tooLong() {
-        return wholeLength;
+        return oversizedLength;
     }
 
     /**
-     * Whether {@link #next} returned null for lack of memory. The caller stops reading, and calls
-     * it again later.
+     * Whether {@link #next} returned null for lack of memory. The caller then stops reading, and
+     * calls {@link #next} again later.
      */
     boolean waitsForMemory() {
         return waitsForMemory;
@@ -144,7 +154,7 @@ final class FrameAssembler {
         return budget.mayHaveToWait();
     }
 
-    /** Makes {@link #next} return the whole frame that it has just returned once more. */
+    /** Makes the next call of {@link #next} return the same whole frame again. */
     void putBack(int length) {
         if (partial != null) {
             partial.readerIndex(0);
@@ -166,10 +176,10 @@ final class FrameAssembler {
     }
 
     private boolean isUnfinished() {
-        return partial != null && (partial.writerIndex() < partialLength || toDrop > 0);
+        return partial != null && (partial.writerIndex() < partialLength || bytesToDiscard > 0);
     }
 
-    /** Drops everything. Idempotent. */
+    /** Releases all buffers. Idempotent. */
     void close() {
         if (received != null) {
             received.release();
@@ -185,7 +195,7 @@ final class FrameAssembler {
         }
         fillPartial(frame);
         if (frame.writerIndex() == partialLength) {
-            drop();
+            discardExcess();
         }
         if (isUnfinished()) {
             return null;
@@ -195,8 +205,8 @@ final class FrameAssembler {
     }
 
     private void beginPartial(int length) {
-        int have = received == null ? 0 : received.readableBytes();
-        int capacity = budget.grow(grown(have, length), length);
+        int arrivedBytes = received == null ? 0 : received.readableBytes();
+        int capacity = budget.grow(capacityFor(arrivedBytes, length), length);
         partialLength = length;
         ByteBuf frame = allocator.directBuffer(capacity, length);
         partial = frame;
@@ -206,11 +216,11 @@ final class FrameAssembler {
     private void fillPartial(ByteBuf frame) {
         waitsForMemory = false;
         ByteBuf in = received;
-        int have = in == null ? 0 : in.readableBytes();
-        int take = Math.min(have, partialLength - frame.writerIndex());
+        int arrivedBytes = in == null ? 0 : in.readableBytes();
+        int take = Math.min(arrivedBytes, partialLength - frame.writerIndex());
         if (frame.writableBytes() <= take && frame.capacity() < partialLength) {
             int capacity =
-                    budget.grow(grown(frame.writerIndex() + take, partialLength), partialLength);
+                    budget.grow(capacityFor(frame.writerIndex() + take, partialLength), partialLength);
             if (capacity > frame.capacity()) {
                 frame.capacity(capacity);
             } else {
@@ -224,22 +234,25 @@ final class FrameAssembler {
         }
     }
 
-    private void drop() {
+    private void discardExcess() {
         ByteBuf in = received;
-        if (in != null && toDrop > 0) {
-            int now = Math.min(toDrop, in.readableBytes());
-            in.skipBytes(now);
-            toDrop -= now;
+        if (in != null && bytesToDiscard > 0) {
+            int skipped = Math.min(bytesToDiscard, in.readableBytes());
+            in.skipBytes(skipped);
+            bytesToDiscard -= skipped;
             releaseReceivedIfRead(in);
         }
     }
 
-    /** Capacity for a frame of {@code length} bytes of which {@code have} arrived. */
-    private static int grown(int have, int length) {
-        return (int) Math.min(length, Math.max(256, (long) have * GROWTH));
+    /**
+     * The buffer capacity for a frame of {@code length} bytes, of which {@code arrivedBytes} have
+     * arrived.
+     */
+    private static int capacityFor(int arrivedBytes, int length) {
+        return (int) Math.min(length, Math.max(256, (long) arrivedBytes * GROWTH));
     }
 
-    /** The length of the next frame, or -1 while it is not whole. */
+    /** Returns the length of the next frame, or -1 while the length field is incomplete. */
     private int readLength() throws BadFrameException {
         ByteBuf in = received;
         if (in == null) {
@@ -262,7 +275,7 @@ final class FrameAssembler {
         }
         if (length < 1
                 || length >= Frame.LENGTH_CEILING
-                || (length > maxFrameBytes && !keepsBeginnings)) {
+                || (length > maxFrameBytes && !keepsOversizedPrefix)) {
             throw new BadFrameException(
                     "frame length "
                             + length
@@ -294,11 +307,11 @@ final class FrameAssembler {
             partial = null;
         }
         budget.release();
-        wholeLength = 0;
-        toDrop = 0;
+        oversizedLength = 0;
+        bytesToDiscard = 0;
     }
 
-    /** Sets the user for whom further memory is taken. */
+    /** Sets the user to whom further memory is charged. */
     void sentBy(String sender) {
         budget.sentBy(sender);
     }

@@ -19,15 +19,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A connection with a framed protocol, JSON or Kafka: splits the input into frames, passes requests
- * to the session on the event loop that read them, and sends many replies per system call. Owner:
- * the connection's event loop; only {@link #replyReady} may be called from elsewhere.
+ * A connection with a framed protocol, JSON or Kafka. It splits the input into frames, passes
+ * requests to the session on the event loop that read them, and sends many responses per system
+ * call. Owner: the connection's event loop; only {@link #replyReady} and {@link #execute} may be
+ * called from other threads.
  *
- * <p>Reading stops while the session takes no more requests or too many replies wait, so a peer
- * that does not read cannot fill our memory. {@link Connection} closes it when it never reads.
+ * <p>Reading pauses while the session accepts no more requests or too many responses are unsent, so
+ * a peer that does not read cannot exhaust the broker's memory. {@link Connection} closes the
+ * connection if the peer never reads.
  */
 final class FramedConnection extends ChannelInboundHandlerAdapter implements Connection.Phase {
-    /** From this size on a slow first request counts as large, not as missing. */
+    /** Once this many bytes have arrived, a slow first request counts as large, not as missing. */
     private static final int LARGE_REQUEST_BYTES = 64 * 1024;
 
     private final Connection connection;
@@ -41,10 +43,10 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     private final Quotas.ConnectionThrottle throttle;
     private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
-    /** True while requests are being taken: their replies are sent together at the end. */
+    /** True while requests are being processed. Their responses are sent together afterwards. */
     private boolean batching;
 
-    private boolean taking;
+    private boolean processing;
     private boolean closing;
     private boolean closed;
     private boolean wakeScheduled;
@@ -88,11 +90,12 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /**
-     * When a peer closes, epoll reads all its remaining bytes even if reading is paused. Thousands
-     * of connections can do so before the first of them gets {@link #channelInactive}.
+     * Releases the buffered input as soon as the channel closes. When a peer closes, epoll reads
+     * all its remaining bytes even if reading is paused. Thousands of connections can do so before
+     * the first of them gets {@link #channelInactive}.
      */
     private void dropInput() {
-        if (!taking) {
+        if (!processing) {
             frames.close();
         }
     }
@@ -141,9 +144,9 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /**
-     * A reply can be written. Any thread. While requests are taken on the event loop, the reply is
-     * written at once and sent with the other replies of that read; otherwise one task writes all
-     * replies that are ready.
+     * Signals that a response can be written. May be called from any thread. While the event loop
+     * is processing requests, the response is written immediately and sent with the other responses
+     * of that read. Otherwise one task writes all responses that are ready.
      */
     void replyReady() {
         if (channel.eventLoop().inEventLoop() && batching && !closed) {
@@ -153,7 +156,10 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         }
     }
 
-    /** Runs the task once on the event loop, immediately when called there. Any thread. */
+    /**
+     * Runs the task once on the event loop, immediately if the caller is on the event loop. If the
+     * loop has stopped, the task runs on the calling thread. May be called from any thread.
+     */
     void execute(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
@@ -166,12 +172,12 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         }
     }
 
-    /** Runs a task after those that wait for the event loop. */
+    /** Runs a task after the tasks that are already queued on the event loop. */
     void executeLater(Runnable task) {
         try {
             channel.eventLoop().execute(task);
         } catch (RejectedExecutionException stopped) {
-            // The connection has ended with its loop.
+            // The event loop has stopped, so the connection is closed.
         }
     }
 
@@ -180,7 +186,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
             try {
                 channel.eventLoop().execute(this::send);
             } catch (RejectedExecutionException stopped) {
-                // The event loops and all connections have ended: there is no peer to answer.
+                // The event loops have stopped and all connections are closed: no response is due.
                 session.closed();
             }
         }
@@ -196,12 +202,12 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         }
     }
 
-    /** Logs a client's error, once a minute; the connection stays. */
+    /** Logs a client's error, at most once a minute. Does not close the connection. */
     void report(CloseReason reason, String what) {
         connection.report(reason, what);
     }
 
-    /** Logs a client's error, once a minute, of which the client is told. */
+    /** Logs an error that is also returned to the client, at most once a minute. */
     void complain(String what) {
         connection.context().complain(connection.peer(), what);
     }
@@ -214,8 +220,8 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     /** Also true while reading is paused: an unread request may wait, so the client is not idle. */
     @Override
     public boolean isWaiting() {
-        boolean heldBack = !channel.config().isAutoRead() && !closing && !connection.isEnding();
-        return heldBack || session.isWaiting();
+        boolean readingPaused = !channel.config().isAutoRead() && !closing && !connection.isEnding();
+        return readingPaused || session.isWaiting();
     }
 
     @Override
@@ -246,14 +252,14 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     @Override
     public void end(Connection ending) {
         channel.config().setAutoRead(false);
-        endWhenAnswered();
+        closeIfDrained();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         batching = true;
         frames.feed((ByteBuf) message);
-        take();
+        processRequests();
     }
 
     @Override
@@ -270,8 +276,8 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /**
-     * Netty passes a handler's own exception only to later handlers, and {@link Connection} is an
-     * earlier one.
+     * Forwards the exception to {@link Connection}. Netty passes a handler's own exception only to
+     * later handlers, and {@link Connection} is an earlier one.
      */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
@@ -299,7 +305,8 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /**
-     * Writes the ready replies, then takes requests that had to wait for that. Never within a read.
+     * Writes the ready responses, then processes the requests that had to wait for that. Never runs
+     * during a read.
      */
     private void send() {
         sendScheduled.set(false);
@@ -310,7 +317,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         batching = true;
         try {
             session.writeReady();
-            take();
+            processRequests();
         } catch (RuntimeException e) {
             connection.failed(e);
         } finally {
@@ -331,24 +338,24 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                     "has unread responses while the memory for unread responses is exhausted (MLOG_HEAP)");
         }
         connection.closeIfBuffersAreExhausted();
-        endWhenAnswered();
+        closeIfDrained();
     }
 
-    private void endWhenAnswered() {
+    private void closeIfDrained() {
         if (!closed && (connection.isEnding() || login.hasFailed()) && !session.isWaiting()) {
             closeAfterReplies();
         }
     }
 
-    /** Takes requests as long as there are any and the session takes more. */
-    private void take() {
-        if (taking || closed) {
+    /** Processes requests while complete frames are available and the session accepts more. */
+    private void processRequests() {
+        if (processing || closed) {
             return;
         }
-        taking = true;
-        boolean starved = false;
+        processing = true;
+        boolean needsMoreBytes = false;
         try {
-            while (mayTake()) {
+            while (mayProcessRequest()) {
                 String principal = principal();
                 if (connection.countFor(principal).isPresent()) {
                     closeAfterReplies();
@@ -358,15 +365,15 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 frames.limit(maxFrameBytes());
                 ByteBuffer request = frames.next();
                 if (request == null) {
-                    starved = !frames.waitsForMemory();
-                    if (!starved) {
+                    needsMoreBytes = !frames.waitsForMemory();
+                    if (!needsMoreBytes) {
                         wakeAfter(FrameBudget.RETRY_MS);
                     }
                     break;
                 }
                 connection.asked();
                 if (frames.tooLong() != 0) {
-                    session.refuse(request, tooLong(frames.tooLong()));
+                    session.refuse(request, oversizedMessage(frames.tooLong()));
                 } else if (!session.request(request)) {
                     frames.putBack(request.remaining());
                     wakeAfter(FrameBudget.RETRY_MS);
@@ -378,13 +385,13 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
             report(CloseReason.BAD_FRAME, e.reason());
             closeAfterReplies();
         } finally {
-            taking = false;
+            processing = false;
         }
         if (!closed) {
-            if (starved && !channel.config().isAutoRead()) {
+            if (needsMoreBytes && !channel.config().isAutoRead()) {
                 connection.readingResumes();
             }
-            channel.config().setAutoRead(starved);
+            channel.config().setAutoRead(needsMoreBytes);
         }
     }
 
@@ -394,7 +401,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 : largestFrameBytes;
     }
 
-    private String tooLong(int bytes) {
+    private String oversizedMessage(int bytes) {
         if (login.isStranger()) {
             return "the request has %d bytes, but the limit before authentication is %d: %s"
                     .formatted(bytes, maxFrameBytes(), login.refusal("long request").orElse(""));
@@ -409,7 +416,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 + connection.context().limits().maxFrameBytes();
     }
 
-    private boolean mayTake() {
+    private boolean mayProcessRequest() {
         return !closed
                 && !closing
                 && !connection.isEnding()
@@ -420,7 +427,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 && !pausesForQuota();
     }
 
-    /** Whether a quota pauses the connection; it then goes on by itself afterwards. */
+    /** Whether a quota throttles the connection. If so, schedules the end of the pause. */
     private boolean pausesForQuota() {
         int pauseMs = throttle.pauseMs();
         if (pauseMs > 0) {

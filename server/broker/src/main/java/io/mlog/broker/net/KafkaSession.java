@@ -14,13 +14,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's requests and replies on one connection: replies leave in the order of the requests,
- * whichever is ready first. Owner: the connection's event loop; replies may come from any thread.
+ * The Kafka requests and responses of one connection. Responses are sent in request order,
+ * regardless of which is ready first. Owner: the connection's event loop; a response may be
+ * completed on any thread.
  */
 final class KafkaSession implements ProtocolSession {
     private static final int PRODUCE_KEY = 0;
 
-    /** The heap of a waiting request: a fixed part, and a multiple of its size on the wire. */
+    /**
+     * A waiting request's heap usage is estimated as this fixed part plus {@link #PARSED_FACTOR}
+     * times its size on the wire.
+     */
     private static final int WAITING_BYTES = 512;
 
     private static final int PARSED_FACTOR = 8;
@@ -30,10 +34,10 @@ final class KafkaSession implements ProtocolSession {
     private final ConnectedKafkaClient peer;
     private final int maxInFlight;
 
-    /** Requests not answered yet, oldest first. */
-    private final ArrayDeque<Place> places = new ArrayDeque<>();
+    /** The requests whose responses have not been written yet, oldest first. */
+    private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
 
-    /** Bytes in memory of answers that wait for earlier ones. */
+    /** The bytes in memory of completed responses that wait for earlier responses. */
     private final AtomicLong readyBytes = new AtomicLong();
 
     private long countedReadyBytes;
@@ -51,27 +55,27 @@ final class KafkaSession implements ProtocolSession {
     @Override
     public boolean takesMore() {
         needsReserve =
-                !places.isEmpty() && context.memory().isAbove(MemoryKind.WAITING_REQUESTS, 1);
-        return places.size() < maxInFlight
+                !inFlight.isEmpty() && context.memory().isAbove(MemoryKind.WAITING_REQUESTS, 1);
+        return inFlight.size() < maxInFlight
                 && (!needsReserve
                         || context.pipelining().admits(connection.principal(), readyBytes.get()))
                 && readyBytes.get() < context.limits().maxReplyBytes()
                 && context.gate().isOpen();
     }
 
-    private Place newPlace(ByteBuffer payload) {
+    private InFlightRequest addInFlight(ByteBuffer payload) {
         int apiKey =
                 payload.remaining() >= 2 && !peer.expectsBareToken()
                         ? payload.getShort(payload.position())
                         : -1;
-        Place place = new Place(apiKey, context.nanoTime().getAsLong());
-        places.add(place);
-        return place;
+        InFlightRequest request = new InFlightRequest(apiKey, context.nanoTime().getAsLong());
+        inFlight.add(request);
+        return request;
     }
 
     @Override
     public void refuse(ByteBuffer beginning, String why) {
-        Place place = newPlace(beginning);
+        InFlightRequest request = addInFlight(beginning);
         context.gate()
                 .kafka()
                 .refuse(
@@ -82,7 +86,7 @@ final class KafkaSession implements ProtocolSession {
                             if (reply instanceof KafkaReply.Send) {
                                 connection.complain(reply.api() + " request rejected: " + why);
                             }
-                            place.accept(reply);
+                            request.accept(reply);
                         });
     }
 
@@ -90,44 +94,44 @@ final class KafkaSession implements ProtocolSession {
     public boolean request(ByteBuffer payload) {
         int start = payload.position();
         int sizeBytes = payload.remaining();
-        Place place = newPlace(payload);
-        WaitingFetch waiting = context.gate().kafka().handle(payload, peer, place);
+        InFlightRequest request = addInFlight(payload);
+        WaitingFetch waiting = context.gate().kafka().handle(payload, peer, request);
         if (peer.takePostponed()) {
-            places.removeLast();
+            inFlight.removeLast();
             payload.limit(start + sizeBytes).position(start);
             return false;
         }
-        if (place.reply == null) {
-            place.waiting = waiting;
+        if (request.reply == null) {
+            request.waiting = waiting;
             // A waiting produce request does not hold its records.
-            boolean produce = place.apiKey == PRODUCE_KEY;
-            place.count(WAITING_BYTES + (produce ? 0 : (long) PARSED_FACTOR * sizeBytes));
+            boolean produce = request.apiKey == PRODUCE_KEY;
+            request.count(WAITING_BYTES + (produce ? 0 : (long) PARSED_FACTOR * sizeBytes));
         }
-        if (needsReserve && !places.isEmpty()) {
-            KafkaReply reply = place.reply;
-            place.releaseReserve =
+        if (needsReserve && !inFlight.isEmpty()) {
+            KafkaReply reply = request.reply;
+            request.releaseReserve =
                     context.pipelining()
                             .take(
                                     connection.principal(),
-                                    reply == null ? place.countedBytes : bytesInMemory(reply));
+                                    reply == null ? request.countedBytes : bytesInMemory(reply));
         }
         return true;
     }
 
     @Override
     public void writeReady() {
-        for (Place place = places.peek();
-                place != null && place.reply != null && !connection.isClosing();
-                place = places.peek()) {
-            places.poll();
-            place.uncount();
-            readyBytes.addAndGet(-bytesInMemory(place.reply));
-            write(place, place.reply);
+        for (InFlightRequest request = inFlight.peek();
+                request != null && request.reply != null && !connection.isClosing();
+                request = inFlight.peek()) {
+            inFlight.poll();
+            request.uncount();
+            readyBytes.addAndGet(-bytesInMemory(request.reply));
+            write(request, request.reply);
         }
         countReady();
     }
 
-    /** Counts the responses that wait behind an unanswered request. */
+    /** Charges the completed responses that wait for an earlier request to the memory budget. */
     private void countReady() {
         long bytes = connection.isClosing() ? 0 : readyBytes.get();
         if (bytes != countedReadyBytes) {
@@ -138,18 +142,18 @@ final class KafkaSession implements ProtocolSession {
 
     @Override
     public boolean isWaiting() {
-        return !places.isEmpty() || (!context.gate().isOpen() && !connection.isEnding());
+        return !inFlight.isEmpty() || (!context.gate().isOpen() && !connection.isEnding());
     }
 
     @Override
     public void closed() {
         peer.closed();
         countReady();
-        for (Iterator<Place> all = places.iterator(); all.hasNext(); ) {
-            Place place = all.next();
-            place.abandon();
-            place.uncount();
-            KafkaReply late = place.reply;
+        for (Iterator<InFlightRequest> all = inFlight.iterator(); all.hasNext(); ) {
+            InFlightRequest request = all.next();
+            request.abandon();
+            request.uncount();
+            KafkaReply late = request.reply;
             if (late != null) {
                 all.remove();
                 release(late);
@@ -157,11 +161,11 @@ final class KafkaSession implements ProtocolSession {
         }
     }
 
-    private void write(Place place, KafkaReply reply) {
+    private void write(InFlightRequest request, KafkaReply reply) {
         context.kafkaStats()
-                .of(place.apiKey, reply.api())
+                .of(request.apiKey, reply.api())
                 .answered(
-                        context.nanoTime().getAsLong() - place.startedNanos,
+                        context.nanoTime().getAsLong() - request.startedNanos,
                         reply instanceof KafkaReply.Close);
         switch (reply) {
             case KafkaReply.Send send -> send(send.parts());
@@ -176,7 +180,7 @@ final class KafkaSession implements ProtocolSession {
         }
     }
 
-    /** By index: this runs for every request, and an iterator would be one more object. */
+    /** Uses an indexed loop, because this runs for every request and an iterator would allocate. */
     private void send(List<ReplyPart> parts) {
         ReplyWriter replies = connection.replies();
         int i = 0;
@@ -211,8 +215,8 @@ final class KafkaSession implements ProtocolSession {
         }
     }
 
-    /** A request's place in the order of replies. */
-    private final class Place implements Consumer<KafkaReply> {
+    /** An in-flight request, which holds its response until all earlier responses are written. */
+    private final class InFlightRequest implements Consumer<KafkaReply> {
         private final int apiKey;
         private final long startedNanos;
         private volatile @Nullable KafkaReply reply;
@@ -220,7 +224,7 @@ final class KafkaSession implements ProtocolSession {
         private long countedBytes;
         private @Nullable Runnable releaseReserve;
 
-        Place(int apiKey, long startedNanos) {
+        InFlightRequest(int apiKey, long startedNanos) {
             this.apiKey = apiKey;
             this.startedNanos = startedNanos;
         }

@@ -16,12 +16,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames to and from one port of another broker, over one connection at a time. Owner: the event
- * loop of its lane.
+ * Sends and receives frames for one port of another broker, over one connection at a time. Owner:
+ * the event loop of its lane.
  *
- * <p>It connects when there is a frame to send and no connection; frames wait until TLS and
- * authentication are done. When a connection fails, it is unknown which of its frames arrived, and
- * the next frame opens another connection. Timeouts belong to the {@link PeerPipeline}.
+ * <p>It connects when there is a frame to send and no connection. Frames are queued until the TLS
+ * handshake and authentication are complete. When a connection fails, it is unknown which of its
+ * frames arrived, and the next frame opens a new connection. {@link PeerPipeline} handles timeouts.
  */
 final class PeerConnection {
     private final PeerConnections connections;
@@ -31,12 +31,13 @@ final class PeerConnection {
     private @Nullable Channel channel;
     private boolean connecting;
 
-    /** The socket of the present attempt, from its creation on. */
+    /**
+     * The socket of the current attempt. Unlike {@link #channel}, it is set as soon as it is
+     * created.
+     */
     private @Nullable Channel socket;
 
-    /**
-     * Number of the present connection or attempt, by which events of earlier ones are recognized.
-     */
+    /** The number of the current connection attempt, used to ignore events of earlier attempts. */
     private int attempt;
 
     private long lastByteNanos;
@@ -56,17 +57,17 @@ final class PeerConnection {
      */
     void send(ByteBuffer frame) {
         assert connections.inEventLoop();
-        Channel present = channel;
-        if (present == null) {
+        Channel current = channel;
+        if (current == null) {
             unsent.add(frame);
             connect(connections.security().certificates());
         } else {
-            write(present, frame);
-            present.flush();
+            write(current, frame);
+            current.flush();
         }
     }
 
-    /** Ends the connection, if there is one, without a message to the peer. */
+    /** Closes the connection, if there is one, without a message to the peer. */
     void hangUp() {
         assert connections.inEventLoop();
         unsent.clear();
@@ -76,15 +77,15 @@ final class PeerConnection {
     private void endAttempt() {
         attempt++;
         connecting = false;
-        Channel present = socket;
+        Channel current = socket;
         socket = null;
         channel = null;
-        if (present != null) {
-            present.close();
+        if (current != null) {
+            current.close();
         }
     }
 
-    /** Time of the last received byte, or of the creation. */
+    /** When the last byte was received, or when this object was created if none has been. */
     long lastByteNanos() {
         return lastByteNanos;
     }
@@ -96,7 +97,7 @@ final class PeerConnection {
                         connections.security().certificates().map(Certificates::client));
     }
 
-    /** The peer has no TLS: the waiting frames go over another connection. */
+    /** Reconnects in plaintext because the peer does not use TLS. Queued frames are kept. */
     void connectWithoutTls() {
         endAttempt();
         connect(Optional.empty());
@@ -107,21 +108,23 @@ final class PeerConnection {
             return;
         }
         connecting = true;
-        int of = ++attempt;
+        int attemptId = ++attempt;
         if (NetUtil.isValidIpV4Address(address.host())
                 || NetUtil.isValidIpV6Address(address.host())) {
-            connect(of, resolve(), tls);
+            connect(attemptId, resolve(), tls);
         } else {
             Thread.ofVirtual()
                     .name("mlog-lookup")
                     .start(() -> {
                         InetSocketAddress resolved = resolve();
-                        connections.execute(() -> connect(of, resolved, tls));
+                        connections.execute(() -> connect(attemptId, resolved, tls));
                     });
         }
     }
 
-    /** Asks the system's resolver, which may block, when the host is a name. */
+    /**
+     * Resolves the address. If the host is a name, this calls the system resolver and may block.
+     */
     private InetSocketAddress resolve() {
         try {
             return new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
@@ -130,12 +133,12 @@ final class PeerConnection {
         }
     }
 
-    private void connect(int of, InetSocketAddress resolved, Optional<Certificates> tls) {
-        if (of != attempt) {
+    private void connect(int attemptId, InetSocketAddress resolved, Optional<Certificates> tls) {
+        if (attemptId != attempt) {
             return; // the connection is not needed any more
         }
         if (resolved.isUnresolved()) {
-            lost(of, Failure.BROKEN, "unknown host " + address.host());
+            lost(attemptId, Failure.BROKEN, "unknown host " + address.host());
             return;
         }
         connections
@@ -143,27 +146,27 @@ final class PeerConnection {
                 .handler(
                         new ChannelInitializer<>() {
                             @Override
-                            protected void initChannel(Channel fresh) {
-                                prepare(of, fresh, tls);
+                            protected void initChannel(Channel newChannel) {
+                                prepare(attemptId, newChannel, tls);
                             }
                         })
                 .connect(resolved)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         String reason = connected.cause().toString();
-                        connections.execute(() -> lost(of, Failure.BROKEN, reason));
+                        connections.execute(() -> lost(attemptId, Failure.BROKEN, reason));
                     }
                 });
     }
 
-    private void prepare(int of, Channel fresh, Optional<Certificates> tls) {
-        socket = fresh;
+    private void prepare(int attemptId, Channel newChannel, Optional<Certificates> tls) {
+        socket = newChannel;
         tlsContext = tls.map(Certificates::client);
         tlsContext.ifPresent(context ->
-                fresh.pipeline()
+                newChannel.pipeline()
                         .addLast(
-                                context.newHandler(fresh.alloc(), address.host(), address.port())));
-        fresh.pipeline().addLast(new PeerFrames(this, of, connections, fresh));
+                                context.newHandler(newChannel.alloc(), address.host(), address.port())));
+        newChannel.pipeline().addLast(new PeerFrames(this, attemptId, connections, newChannel));
     }
 
     HostPort address() {
@@ -171,17 +174,17 @@ final class PeerConnection {
     }
 
     /** The connection is ready for frames. */
-    void connected(int of, Channel fresh) {
-        if (of != attempt) {
+    void connected(int attemptId, Channel newChannel) {
+        if (attemptId != attempt) {
             return;
         }
         connecting = false;
-        channel = fresh;
+        channel = newChannel;
         lastByteNanos = connections.nanoTime();
         for (ByteBuffer frame = unsent.poll(); frame != null; frame = unsent.poll()) {
-            write(fresh, frame);
+            write(newChannel, frame);
         }
-        fresh.flush();
+        newChannel.flush();
     }
 
     void write(Channel to, ByteBuffer frame) {
@@ -189,12 +192,12 @@ final class PeerConnection {
         to.write(Unpooled.wrappedBuffer(frame), to.voidPromise());
     }
 
-    boolean isCurrent(int of) {
-        return of == attempt;
+    boolean isCurrent(int attemptId) {
+        return attemptId == attempt;
     }
 
-    void heard(int of) {
-        if (of == attempt) {
+    void heard(int attemptId) {
+        if (attemptId == attempt) {
             lastByteNanos = connections.nanoTime();
         }
     }
@@ -204,8 +207,8 @@ final class PeerConnection {
     }
 
     /** The connection has ended, or could not be opened. */
-    void lost(int of, Failure failure, String reason) {
-        if (of == attempt) {
+    void lost(int attemptId, Failure failure, String reason) {
+        if (attemptId == attempt) {
             pipeline.fail(failure, reason);
         }
     }

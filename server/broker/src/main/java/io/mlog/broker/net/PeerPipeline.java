@@ -29,11 +29,12 @@ public final class PeerPipeline {
 
     /** A request and its callbacks, which run on the event loop. */
     public interface Request {
-        /** The complete frame, with its length. */
+        /** Returns the complete frame, including its length prefix. */
         ByteBuffer encode(int correlationId);
 
         /**
-         * Takes the response. The payload has no length, and is valid only during the call.
+         * Handles the response. The payload excludes the length prefix, and is valid only during
+         * the call.
          *
          * @throws IOException if the response is malformed; {@link #failed} is then called
          */
@@ -64,7 +65,7 @@ public final class PeerPipeline {
         this.connection = new PeerConnection(connections, address, this);
     }
 
-    /** Sends a request behind the pending ones. It neither completes nor fails within this call. */
+    /** Sends a request after the pending ones. It neither completes nor fails within this call. */
     public void send(Request request, long timeoutMs) {
         int correlationId = ++lastCorrelationId;
         ByteBuffer frame = request.encode(correlationId);
@@ -78,7 +79,7 @@ public final class PeerPipeline {
         connections.execute(task);
     }
 
-    /** Closes the connection, and drops the pending requests without calling them. */
+    /** Closes the connection, and drops the pending requests without running their callbacks. */
     public void close() {
         pending.clear();
         checking = false;

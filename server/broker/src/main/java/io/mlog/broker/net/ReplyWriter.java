@@ -15,24 +15,26 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes replies to a connection: small pieces are copied into one buffer, so that one system call
- * sends many replies; slices of files are sent by sendfile. Nothing is sent before {@link #flush}.
- * Owner: the connection's event loop.
+ * Writes responses to a connection. Small pieces are copied into one buffer, so that one system
+ * call sends many responses. File slices are sent with sendfile. Nothing is sent before {@link
+ * #flush}. Owner: the connection's event loop.
  */
 final class ReplyWriter {
-    /** Memory is short above this fraction of the share for responses. */
-    private static final double SHORT_ABOVE = 0.75;
+    /**
+     * Memory counts as low when responses use more than this fraction of their share of the budget.
+     */
+    private static final double LOW_MEMORY_FRACTION = 0.75;
 
     /** Pieces up to this size are copied into the shared buffer. */
     static final int SMALL_BYTES = 8 * 1024;
 
-    /** Size of that buffer. */
+    /** The size of the shared buffer. */
     private static final int GATHER_BYTES = 16 * 1024;
 
     private static final int UNFLUSHED_DIVISOR = 48;
 
     private final Channel channel;
-    private final ChannelPromise unobserved;
+    private final ChannelPromise voidPromise;
     private final LongAdder bytesOut;
     private final boolean encrypted;
     private final long maxUnflushedBytes;
@@ -42,10 +44,12 @@ final class ReplyWriter {
     private @Nullable ByteBuf gathering;
     private boolean unflushed;
 
-    /** Buffers that were written since the last flush. */
+    /** The capacity of the buffers that were written since the last flush. */
     private long writtenBytes;
 
-    /** Buffers that the socket did not take at once; they count against the budget. */
+    /**
+     * The bytes that the socket did not accept immediately. They count against the memory budget.
+     */
     private long backlogBytes;
 
     ReplyWriter(Channel channel, LongAdder bytesOut, MemoryBudget memory, Runnable whenDrained) {
@@ -53,24 +57,25 @@ final class ReplyWriter {
         this.maxUnflushedBytes = memory.buffers().totalBytes() / UNFLUSHED_DIVISOR;
         this.whenDrained = whenDrained;
         this.channel = channel;
-        this.unobserved = channel.voidPromise();
+        this.voidPromise = channel.voidPromise();
         this.bytesOut = bytesOut;
         this.encrypted = channel.pipeline().get(TlsStream.ENGINE) != null;
     }
 
-    /** Whether unread responses take so much that no large ones should be added. */
+    /** Whether unread responses use so much memory that no large response should be added. */
     static boolean isShort(MemoryBudget memory) {
-        return memory.isAbove(MemoryKind.RESPONSE_BUFFERS, SHORT_ABOVE);
+        return memory.isAbove(MemoryKind.RESPONSE_BUFFERS, LOW_MEMORY_FRACTION);
     }
 
-    /** Whether the peer has to read its responses before it may ask for more. */
+    /** Whether the peer must read its responses before more of its requests are processed. */
     boolean mustDrainFirst() {
         return backlogBytes > 0 && isShort(memory);
     }
 
     /**
-     * Whether this peer has a large backlog while all backlogs exhaust the reserve, or take twice
-     * the share that the heap alone would allow.
+     * Whether this peer has a large backlog while the backlogs of all peers are far over their
+     * share: they either exhaust the buffer reserve, or use twice the share that the heap alone
+     * would allow.
      */
     boolean exceedsHardLimit() {
         return backlogBytes > GATHER_BYTES
@@ -80,11 +85,11 @@ final class ReplyWriter {
                                 > 2 * MemoryKind.RESPONSE_BUFFERS.shareOf(memory.totalBytes()));
     }
 
-    /** Sends a whole frame, and takes over its buffers. */
+    /** Sends a whole frame, and takes ownership of its buffers. */
     void frame(EncodedResponse payload) {
         frame(payload.sizeBytes());
         bytesOut.add(payload.sizeBytes());
-        pass();
+        writeSharedBuffer();
         payload.handOver(this::write);
         channel.flush();
         payload.discard();
@@ -93,7 +98,7 @@ final class ReplyWriter {
 
     /** Begins a frame with a payload of {@code payloadBytes} bytes, which must follow. */
     void frame(int payloadBytes) {
-        room(Integer.BYTES).writeInt(payloadBytes);
+        sharedBuffer(Integer.BYTES).writeInt(payloadBytes);
         bytesOut.add(Integer.BYTES);
     }
 
@@ -102,9 +107,9 @@ final class ReplyWriter {
         int size = bytes.remaining();
         bytesOut.add(size);
         if (size <= SMALL_BYTES) {
-            room(size).writeBytes(bytes);
+            sharedBuffer(size).writeBytes(bytes);
         } else {
-            pass();
+            writeSharedBuffer();
             write(channel.alloc().directBuffer(size).writeBytes(bytes));
         }
     }
@@ -119,7 +124,7 @@ final class ReplyWriter {
         if (isCopied(slice.sizeBytes())) {
             copy(slice);
         } else {
-            pass();
+            writeSharedBuffer();
             FileChannel file = encrypted ? null : slice.fileChannel();
             write(file == null ? new RecordsStream(slice) : new RecordsRegion(slice, file));
         }
@@ -136,7 +141,10 @@ final class ReplyWriter {
                         && !isShort(memory));
     }
 
-    /** Buffers count only once they are flushed, so pipelined requests must not pile up many. */
+    /**
+     * Flushes if many bytes are unflushed. Buffers count against the memory budget only after a
+     * flush, so pipelined requests must not accumulate many of them.
+     */
     void flushIfLarge() {
         if (writtenBytes > maxUnflushedBytes) {
             flush();
@@ -145,7 +153,7 @@ final class ReplyWriter {
 
     /** Sends everything written so far. */
     void flush() {
-        pass();
+        writeSharedBuffer();
         if (unflushed) {
             unflushed = false;
             channel.flush();
@@ -162,7 +170,7 @@ final class ReplyWriter {
         }
         backlogBytes += bytes;
         memory.add(MemoryKind.RESPONSE_BUFFERS, bytes);
-        // Completes after everything before it, and also when the connection closes.
+        // This write completes after all earlier writes, or when the connection closes.
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(_ -> {
                     boolean wasPaused = !channel.config().isAutoRead();
@@ -185,7 +193,7 @@ final class ReplyWriter {
     private void copy(RecordsSlice slice) throws IOException {
         try {
             int size = slice.sizeBytes();
-            ByteBuf target = room(size);
+            ByteBuf target = sharedBuffer(size);
             int at = target.writerIndex();
             slice.read(0, target.nioBuffer(at, size));
             target.writerIndex(at + size);
@@ -194,10 +202,10 @@ final class ReplyWriter {
         }
     }
 
-    /** The shared buffer, with at least {@code bytes} writable. */
-    private ByteBuf room(int bytes) {
+    /** Returns the shared buffer, with at least {@code bytes} writable bytes. */
+    private ByteBuf sharedBuffer(int bytes) {
         if (gathering != null && gathering.writableBytes() < bytes) {
-            pass();
+            writeSharedBuffer();
         }
         if (gathering == null) {
             gathering = channel.alloc().directBuffer(GATHER_BYTES, GATHER_BYTES);
@@ -205,8 +213,10 @@ final class ReplyWriter {
         return gathering;
     }
 
-    /** Passes the shared buffer to the channel, in the order of the bytes. */
-    private void pass() {
+    /**
+     * Writes the shared buffer to the channel, so that its bytes precede whatever is written next.
+     */
+    private void writeSharedBuffer() {
         if (gathering != null) {
             ByteBuf full = gathering;
             gathering = null;
@@ -217,6 +227,6 @@ final class ReplyWriter {
     private void write(Object message) {
         unflushed = true;
         writtenBytes += message instanceof ByteBuf buffer ? buffer.capacity() : 0;
-        channel.write(message, unobserved);
+        channel.write(message, voidPromise);
     }
 }

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Kafka's Fetch requests to one leader. Records are appended straight from the receive buffer.
+ * Sends Kafka Fetch requests to one leader. Records are appended directly from the receive buffer.
  * Owner: the event loop of the pipeline.
  *
- * @param graceMs how much longer than a request's wait time the leader may be silent
+ * @param graceMs how much longer than a request's maximum wait time the leader may be silent
  */
 record KafkaReplicaLink(PeerPipeline pipeline, long graceMs) implements ReplicaLink {
     static ReplicaTransport transport(NetworkBrokerClient client, Lane lane, long graceMs) {

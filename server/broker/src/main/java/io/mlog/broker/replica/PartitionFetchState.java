@@ -6,25 +6,26 @@ import io.mlog.partitions.FetchTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition at one fetcher, as long as it has something to fetch. Owner: the fetcher's thread.
+ * The fetch state of one partition in one fetcher. It exists while the partition has something to
+ * fetch from that leader. Owner: the fetcher's thread.
  *
  * <pre>
- * state    event                                   next
- * WANTING  asked in a request                      ASKED
- * WANTING  its last ask brought nothing; throttled PAUSED
- * WANTING  nothing to ask of this leader           forgotten
- * ASKED    the ask is answered, or the session ends WANTING
- * PAUSED   the pause is over, or it has moved on   WANTING
+ * state    event                                            next
+ * WANTING  it is included in a fetch request                ASKED
+ * WANTING  its last fetch made no progress, or is throttled PAUSED
+ * WANTING  it has nothing to fetch from this leader         removed
+ * ASKED    the fetch completes, or the session ends         WANTING
+ * PAUSED   the pause ends, or its fetch position changes    WANTING
  * </pre>
  */
 final class PartitionFetchState {
     /** The states of a partition. */
     enum State {
-        /** It waits for a place in the next request. */
+        /** The partition waits to be included in the next fetch request. */
         WANTING,
-        /** It waits for the leader's answer to its ask. */
+        /** The partition has a fetch pending at the leader. */
         ASKED,
-        /** It waits for the end of a pause before it repeats its ask. */
+        /** The partition is backing off or throttled, and fetches again after the pause. */
         PAUSED
     }
 
@@ -32,13 +33,14 @@ final class PartitionFetchState {
     private FetchTarget partition;
     private State state = State.WANTING;
 
-    /** The ask that waits at the leader, or the last one that did. */
-    private @Nullable FetchPosition asked;
+    /** The position of the fetch that is pending at the leader, or of the last fetch. */
+    private @Nullable FetchPosition fetchPosition;
 
     /**
-     * Whether {@link #asked} was answered, so that the same ask may be repeated only after a pause.
+     * Whether the fetch at {@link #fetchPosition} has completed. The same position may then be
+     * fetched again only after a pause.
      */
-    private boolean answered;
+    private boolean completed;
 
     private int failures;
     private int pauses;
@@ -60,9 +62,9 @@ final class PartitionFetchState {
         return state;
     }
 
-    /** Position of the ask that waits at the leader. */
+    /** The position of the fetch that is pending at the leader. */
     FetchPosition asked() {
-        FetchPosition position = asked;
+        FetchPosition position = fetchPosition;
         if (state != State.ASKED || position == null) {
             throw new IllegalStateException(
                     "no fetch of " + partition.name() + " is pending: " + state);
@@ -70,40 +72,42 @@ final class PartitionFetchState {
         return position;
     }
 
-    /** Sets the replica of this partition: it may have been opened again. */
+    /** Replaces the local replica, which may have been reopened. */
     void is(FetchTarget replica) {
         partition = replica;
     }
 
-    /** Whether {@code position} would repeat an ask that had no result. */
+    /**
+     * Whether fetching at {@code position} would repeat a completed fetch that made no progress.
+     */
     boolean repeats(FetchPosition position) {
-        return answered && position.equals(asked);
+        return completed && position.equals(fetchPosition);
     }
 
     void ask(FetchPosition position) {
         require(State.WANTING);
-        if (!position.equals(asked)) {
+        if (!position.equals(fetchPosition)) {
             failures = 0;
         }
-        asked = position;
-        answered = false;
+        fetchPosition = position;
+        completed = false;
         state = State.ASKED;
     }
 
-    /** The ask was answered: the partition wants the next one. */
+    /** Completes the pending fetch, so that the partition is ready for the next one. */
     void answered() {
         require(State.ASKED);
-        answered = true;
+        completed = true;
         state = State.WANTING;
     }
 
-    /** The ask will never be answered: its session has ended. */
+    /** Abandons the pending fetch, which gets no response because its session has ended. */
     void unanswered() {
         require(State.ASKED);
         state = State.WANTING;
     }
 
-    /** Counts one more ask without result; returns how many there were in a row. */
+    /** Counts a fetch that made no progress, and returns the number of consecutive such fetches. */
     int failed() {
         require(State.WANTING);
         return ++failures;
@@ -120,10 +124,10 @@ final class PartitionFetchState {
         return state == State.PAUSED && pauses == pause;
     }
 
-    /** Ends the pause: the same ask may be repeated. */
+    /** Ends the pause, so that the same position may be fetched again. */
     void resume() {
         require(State.PAUSED);
-        answered = false;
+        completed = false;
         state = State.WANTING;
     }
 

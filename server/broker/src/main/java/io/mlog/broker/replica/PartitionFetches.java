@@ -15,11 +15,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asks of one fetcher, one for each partition: those that wait at the leader, those for the
- * next request, and those that pause. Owner: the fetcher's thread; uses neither clock nor network.
- * A partition is requested again only after its last ask was answered or became void, so an answer
- * is never ambiguous. Bounded by the partitions that this broker follows: a partition with nothing
- * to fetch from this leader is removed.
+ * The fetch states of one fetcher's partitions. Each partition has a fetch pending at the leader,
+ * is ready for the next request, or is paused. Owner: the fetcher's thread; uses neither clock nor
+ * network.
+ *
+ * <p>A partition is requested again only after its last fetch has completed or was abandoned, so a
+ * response is never ambiguous. The size is bounded by the partitions that this broker follows,
+ * because a partition with nothing to fetch from this leader is removed.
  */
 final class PartitionFetches {
     private final int leaderId;
@@ -28,16 +30,16 @@ final class PartitionFetches {
     private final RandomGenerator random;
     private final Pauses pauses;
     private final Map<TopicIdPartition, PartitionFetchState> followed = new LinkedHashMap<>();
-    private final ArrayDeque<PartitionFetchState> wanting = new ArrayDeque<>();
+    private final ArrayDeque<PartitionFetchState> ready = new ArrayDeque<>();
 
-    /** The partitions that {@link #next} is pausing, by their number of failures in a row. */
+    /** The partitions that {@link #next} is pausing, by their number of consecutive failures. */
     private final Map<Integer, List<Paused>> failed = new TreeMap<>();
 
-    private int standing;
+    private int pendingCount;
 
     /** Schedules the ends of pauses. */
     interface Pauses {
-        /** Runs {@code resume} on the fetcher's thread after that time. */
+        /** Runs {@code resume} on the fetcher's thread after {@code delayMs}. */
         void begin(long delayMs, Runnable resume);
     }
 
@@ -57,12 +59,12 @@ final class PartitionFetches {
         this.pauses = pauses;
     }
 
-    /** Number of asks that wait at the leader. */
+    /** The number of partitions with a fetch pending at the leader. */
     int standing() {
-        return standing;
+        return pendingCount;
     }
 
-    /** The partition may have a new position to fetch. */
+    /** Signals that the partition may have a new position to fetch. */
     void wake(FetchTarget partition) {
         TopicIdPartition id =
                 new TopicIdPartition(partition.topicId(), partition.name().partition());
@@ -70,25 +72,25 @@ final class PartitionFetches {
         if (known == null) {
             PartitionFetchState fresh = new PartitionFetchState(id, partition);
             followed.put(id, fresh);
-            wanting.add(fresh);
+            ready.add(fresh);
             return;
         }
         known.is(partition);
-        if (known.state() == PartitionFetchState.State.PAUSED && hasMovedOn(known)) {
+        if (known.state() == PartitionFetchState.State.PAUSED && hasNewPosition(known)) {
             known.resume();
-            wanting.add(known);
+            ready.add(known);
         }
     }
 
-    private static boolean hasMovedOn(PartitionFetchState paused) {
+    private static boolean hasNewPosition(PartitionFetchState paused) {
         Optional<FetchPosition> position = paused.partition().position();
         return position.isEmpty() || !paused.repeats(position.get());
     }
 
-    /** Takes the asks for the next request: from now on they wait at the leader. */
+    /** Returns the partitions for the next fetch request, and marks their fetches as pending. */
     List<ReplicaFetchPartition> next() {
-        List<ReplicaFetchPartition> asks = new ArrayList<>();
-        for (PartitionFetchState next = wanting.poll(); next != null; next = wanting.poll()) {
+        List<ReplicaFetchPartition> partitions = new ArrayList<>();
+        for (PartitionFetchState next = ready.poll(); next != null; next = ready.poll()) {
             FetchPosition position = next.partition().position().orElse(null);
             if (position == null || position.leaderId() != leaderId) {
                 followed.remove(next.id());
@@ -101,21 +103,21 @@ final class PartitionFetches {
                     pause(List.of(new Paused(next, next.pause())), throttledMs);
                 } else {
                     next.ask(position);
-                    standing++;
-                    asks.add(ask(next.id(), position));
+                    pendingCount++;
+                    partitions.add(fetchPartition(next.id(), position));
                 }
             }
-            if (asks.size() == limits.maxAsks()) {
+            if (partitions.size() == limits.maxAsks()) {
                 break;
             }
         }
         if (!failed.isEmpty()) {
             pauseFailed();
         }
-        return asks;
+        return partitions;
     }
 
-    private ReplicaFetchPartition ask(TopicIdPartition id, FetchPosition position) {
+    private ReplicaFetchPartition fetchPartition(TopicIdPartition id, FetchPosition position) {
         return new ReplicaFetchPartition(
                 id,
                 position.leaderEpoch(),
@@ -139,36 +141,39 @@ final class PartitionFetches {
         pauses.begin(delayMs, () -> partitions.forEach(this::pauseOver));
     }
 
-    /** A pause has ended by its timer, unless it was ended earlier. */
+    /** Resumes the partition when its timer fires, unless that pause has already ended. */
     private void pauseOver(Paused paused) {
         if (paused.partition.isInPause(paused.pause)) {
             paused.partition.resume();
-            wanting.add(paused.partition);
+            ready.add(paused.partition);
         }
     }
 
-    /** The partition whose ask waits at the leader under that id; null when there is none. */
+    /**
+     * Returns the state of the partition if it has a fetch pending at the leader, and otherwise
+     * null.
+     */
     @Nullable PartitionFetchState asked(TopicIdPartition id) {
         PartitionFetchState known = followed.get(id);
         return known != null && known.state() == PartitionFetchState.State.ASKED ? known : null;
     }
 
-    /** The partition's ask was answered; the partition waits for the next request. */
+    /** Completes the partition's pending fetch, and queues the partition for the next request. */
     void answered(PartitionFetchState partition) {
         partition.answered();
-        standing--;
-        wanting.add(partition);
+        pendingCount--;
+        ready.add(partition);
     }
 
-    /** No waiting ask will be answered: all are to be requested again. */
+    /** Abandons all pending fetches, and queues their partitions to be requested again. */
     void voidStanding() {
         for (PartitionFetchState each : followed.values()) {
             if (each.state() == PartitionFetchState.State.ASKED) {
                 each.unanswered();
-                wanting.add(each);
+                ready.add(each);
             }
         }
-        standing = 0;
+        pendingCount = 0;
     }
 
     /** Removes all partitions and returns them. */
@@ -176,8 +181,8 @@ final class PartitionFetches {
         List<FetchTarget> all =
                 followed.values().stream().map(PartitionFetchState::partition).toList();
         followed.clear();
-        wanting.clear();
-        standing = 0;
+        ready.clear();
+        pendingCount = 0;
         return all;
     }
 }

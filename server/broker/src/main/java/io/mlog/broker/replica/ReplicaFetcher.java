@@ -18,17 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies from one leader broker all partitions that this broker follows there (decision 23). Owner:
+ * Replicates all partitions that this broker follows from one leader broker (decision 23). Owner:
  * the thread of its {@link ReplicaLink}; only {@link #fetchable} and {@link #close} may be called
- * from elsewhere.
+ * from other threads.
  *
- * <p>Two rules: while any ask waits at the leader, at least one request waits there too, so that an
- * append is answered at once. And a partition that can be fetched is requested at once, by another
- * request of the session; at most {@link ReplicaFetchCommand#MAX_OUTSTANDING} are unanswered. No
- * timer is involved. Pauses, with jitter, follow only failures: a failure of the leader pauses all
- * its partitions, a failure of a partition only that one.
+ * <p>The fetcher follows two rules, and neither needs a timer. First, while any partition has a
+ * fetch pending at the leader, at least one request is waiting there, so that the leader can return
+ * an append immediately. Second, a partition that becomes fetchable is requested immediately, in
+ * another request of the same session. At most {@link ReplicaFetchCommand#MAX_OUTSTANDING} requests
+ * are in flight.
  *
- * <p>Decides nothing about logs: the partition interprets its answers.
+ * <p>The fetcher backs off, with jitter, only after failures. A failure of the leader pauses all
+ * its partitions, and a failure of a partition pauses only that partition.
+ *
+ * <p>The fetcher makes no decisions about logs: each partition interprets its own responses.
  */
 final class ReplicaFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
@@ -37,14 +40,14 @@ final class ReplicaFetcher {
     private final FollowerContext context;
     private final ReplicaLink link;
     private final FollowerListener orphaned;
-    private final PartitionFetches asks;
+    private final PartitionFetches fetches;
     private final Queue<FetchTarget> woken = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean turnScheduled = new AtomicBoolean();
-    private final Runnable scheduleTurn = this::scheduleTurn;
+    private final AtomicBoolean wakeUpsScheduled = new AtomicBoolean();
+    private final Runnable scheduleWakeUps = this::scheduleWakeUps;
 
     private SessionState session = new SessionState.Idle();
 
-    /** Number of the present session, by which answers to earlier ones are recognized. */
+    /** The number of the current session, used to ignore responses from earlier sessions. */
     private int generation;
 
     private int outstanding;
@@ -64,7 +67,7 @@ final class ReplicaFetcher {
         this.link = link;
         this.context = context;
         this.orphaned = orphaned;
-        this.asks =
+        this.fetches =
                 new PartitionFetches(
                         leader.brokerId(),
                         context.limits(),
@@ -78,39 +81,42 @@ final class ReplicaFetcher {
     }
 
     /**
-     * The partition may have a position to fetch from this leader. The partitions of one journal
-     * round share a request. Any thread.
+     * Signals that the partition may have a position to fetch from this leader. The partitions of
+     * one journal round share a request. May be called from any thread.
      */
     void fetchable(FetchTarget partition) {
         woken.add(partition);
-        WakeUps.fetch(scheduleTurn);
+        WakeUps.fetch(scheduleWakeUps);
     }
 
-    private void scheduleTurn() {
-        if (!woken.isEmpty() && turnScheduled.compareAndSet(false, true)) {
-            link.execute(guarded(this::turn));
+    private void scheduleWakeUps() {
+        if (!woken.isEmpty() && wakeUpsScheduled.compareAndSet(false, true)) {
+            link.execute(guarded(this::processWakeUps));
         }
     }
 
-    /** Ends the fetcher; its partitions are passed on. Any thread; idempotent. */
+    /**
+     * Closes the fetcher and passes its partitions to {@code orphaned}. Idempotent; may be called
+     * from any thread.
+     */
     void close() {
         link.execute(
                 guarded(() -> {
                     session = new SessionState.Closed();
                     generation++;
                     link.close();
-                    asks.forgetAll().forEach(orphaned::fetchable);
-                    turn();
+                    fetches.forgetAll().forEach(orphaned::fetchable);
+                    processWakeUps();
                 }));
     }
 
-    private void turn() {
-        turnScheduled.set(false);
+    private void processWakeUps() {
+        wakeUpsScheduled.set(false);
         for (FetchTarget next = woken.poll(); next != null; next = woken.poll()) {
             if (session instanceof SessionState.Closed) {
                 orphaned.fetchable(next);
             } else {
-                asks.wake(next);
+                fetches.wake(next);
             }
         }
         send();
@@ -118,8 +124,8 @@ final class ReplicaFetcher {
 
     private void send() {
         while (maySend()) {
-            List<ReplicaFetchPartition> next = asks.next();
-            boolean needless = outstanding > 0 || asks.standing() == 0;
+            List<ReplicaFetchPartition> next = fetches.next();
+            boolean needless = outstanding > 0 || fetches.standing() == 0;
             if (next.isEmpty() && needless) {
                 return;
             }
@@ -154,10 +160,10 @@ final class ReplicaFetcher {
                                 next);
                     }
                 };
-        int of = generation;
+        int requestGeneration = generation;
         outstanding++;
         context.stats().requested(next.size());
-        link.fetch(command, outcome -> guarded(() -> arrived(of, outcome)).run());
+        link.fetch(command, outcome -> guarded(() -> handleOutcome(requestGeneration, outcome)).run());
     }
 
     private ReplicaFetchCommand command(
@@ -166,16 +172,16 @@ final class ReplicaFetcher {
                 context.self(), sessionId, epoch, maxWaitMs, context.limits().maxBytes(), next);
     }
 
-    private void arrived(int of, FetchOutcome outcome) {
-        if (of != generation) {
-            return; // its session has ended, and its asks are void
+    private void handleOutcome(int requestGeneration, FetchOutcome outcome) {
+        if (requestGeneration != generation) {
+            return; // the request's session has ended, and its fetches were abandoned
         }
         outstanding--;
         switch (outcome) {
-            case FetchOutcome.Answered(LeaderAnswer answer) -> take(answer);
+            case FetchOutcome.Answered(LeaderAnswer response) -> handleResponse(response);
             case FetchOutcome.Lost lost -> lost(lost);
         }
-        turn();
+        processWakeUps();
     }
 
     private void lost(FetchOutcome.Lost lost) {
@@ -183,48 +189,48 @@ final class ReplicaFetcher {
         if (lost.cause() == FetchOutcome.Cause.UNREACHABLE) {
             context.hints().lost(leader.brokerId());
         }
-        end(lost.reason());
+        endSession(lost.reason());
     }
 
-    private void take(LeaderAnswer answer) {
-        if (answer.error() != ErrorCode.NONE) {
-            context.stats().refused(answer.error());
-            end("the leader rejected the request: " + answer.error());
+    private void handleResponse(LeaderAnswer response) {
+        if (response.error() != ErrorCode.NONE) {
+            context.stats().refused(response.error());
+            endSession("the leader rejected the request: " + response.error());
         } else if (session instanceof SessionState.Opening) {
-            opened(answer);
+            opened(response);
         } else if (session instanceof SessionState.Open open
-                && open.sessionId() == answer.sessionId()) {
+                && open.sessionId() == response.sessionId()) {
             failures = 0;
-            WakeUps.after(() -> answer.entries().forEach(this::take));
+            WakeUps.after(() -> response.entries().forEach(this::handlePartition));
         } else {
-            end(
+            endSession(
                     "the leader responded for session "
-                            + answer.sessionId()
+                            + response.sessionId()
                             + " instead of "
                             + session);
         }
     }
 
-    private void opened(LeaderAnswer answer) {
-        if (answer.sessionId() == ReplicaFetchCommand.NO_SESSION) {
-            end("the leader did not create a fetch session");
+    private void opened(LeaderAnswer response) {
+        if (response.sessionId() == ReplicaFetchCommand.NO_SESSION) {
+            endSession("the leader did not create a fetch session");
             return;
         }
         context.stats().opened();
-        LOG.info("following {} in session {}", leader, answer.sessionId());
-        session = new SessionState.Open(answer.sessionId(), 1);
-        answer.entries().forEach(this::take);
+        LOG.info("following {} in session {}", leader, response.sessionId());
+        session = new SessionState.Open(response.sessionId(), 1);
+        response.entries().forEach(this::handlePartition);
     }
 
-    private void take(LeaderAnswer.Entry entry) {
-        PartitionFetchState followed = asks.asked(entry.partition());
+    private void handlePartition(LeaderAnswer.Entry entry) {
+        PartitionFetchState followed = fetches.asked(entry.partition());
         if (followed == null) {
-            return; // an answer for a partition that was not requested is ignored
+            return; // ignore a response for a partition that has no pending fetch
         }
-        FetchPosition asked = followed.asked();
+        FetchPosition position = followed.asked();
         int bytes = entry.records().remaining();
         if (entry.endsAsk()) {
-            asks.answered(followed);
+            fetches.answered(followed);
         }
         if (bytes > 0) {
             context.stats().took(bytes);
@@ -233,7 +239,7 @@ final class ReplicaFetcher {
         if (entry.error() == ErrorCode.NONE || entry.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             followed.partition()
                     .received(
-                            asked,
+                            position,
                             new ReplicaData(
                                     entry.error(),
                                     entry.highWatermark(),
@@ -248,11 +254,11 @@ final class ReplicaFetcher {
     }
 
     /** Ends the session; the next one begins after a pause. */
-    private void end(String reason) {
+    private void endSession(String reason) {
         generation++;
         outstanding = 0;
         failures++;
-        asks.voidStanding();
+        fetches.voidStanding();
         session = new SessionState.Paused();
         long pauseMs = context.limits().leaderPauses().delayMs(failures, context.random());
         if (failures == 1) {
@@ -260,14 +266,14 @@ final class ReplicaFetcher {
         } else {
             LOG.debug("fetching from {} failed (attempt {}): {}", leader, failures, reason);
         }
-        int of = generation;
-        context.timer().after(pauseMs, () -> link.execute(guarded(() -> pauseOver(of))));
+        int pauseGeneration = generation;
+        context.timer().after(pauseMs, () -> link.execute(guarded(() -> pauseOver(pauseGeneration))));
     }
 
-    private void pauseOver(int of) {
-        if (of == generation && session instanceof SessionState.Paused) {
+    private void pauseOver(int pauseGeneration) {
+        if (pauseGeneration == generation && session instanceof SessionState.Paused) {
             session = new SessionState.Idle();
-            turn();
+            processWakeUps();
         }
     }
 

@@ -27,9 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Administration of topics for clients. They may not create, resize or delete the brokers' internal
- * topics. They may change the configuration of those topics, except configs that the brokers rely
- * on.
+ * Topic administration on behalf of clients. Clients may not create, resize or delete internal
+ * topics. They may change the configs of internal topics, except those that the brokers rely on.
  */
 public final class ClientTopics implements TopicService {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTopics.class);
@@ -48,7 +47,8 @@ public final class ClientTopics implements TopicService {
      *
      * @param keepUnknownConfigs whether topics may have configs that mlog does not know
      * @param schemasTopic the schema registry's topic; empty while the registry is off
-     * @param validationObstacles names a schema of a topic that cannot be validated
+     * @param validationObstacles given a topic, describes one of its schemas that records cannot be
+     *     validated against, if there is one
      */
     public ClientTopics(
             TopicService topics,
@@ -100,7 +100,7 @@ public final class ClientTopics implements TopicService {
                 topic.name(),
                 "it is created automatically when a group or transaction first needs it",
                 () ->
-                        setting(
+                        withCheckedConfigs(
                                 topic.name(),
                                 topic.configs(),
                                 validateOnly,
@@ -119,7 +119,7 @@ public final class ClientTopics implements TopicService {
 
     @Override
     public CompletableFuture<Void> delete(String topic) {
-        // Until the metadata reserves the IDs, a new topic would assign them again.
+        // Before this metadata version, schema IDs are not reserved: a new topic would reuse them.
         if (storesSchemas(topic) && topics.metadata().level() < MetadataLevel.SAFEGUARDS) {
             return losesSchemas(topic, "deleting it before the upgrade is finished");
         }
@@ -165,7 +165,7 @@ public final class ClientTopics implements TopicService {
                         set.put(change.name(), Objects.requireNonNullElse(change.value(), "")));
         Supplier<CompletableFuture<TopicImage>> alter =
                 () ->
-                        setting(
+                        withCheckedConfigs(
                                 topic,
                                 set,
                                 validateOnly,
@@ -179,7 +179,10 @@ public final class ClientTopics implements TopicService {
         return InternalTopic.reserved(topic).filter(each -> each.dependsOn(config)).isPresent();
     }
 
-    /** A topic that the registry cannot write, because it was created wrongly, is not protected. */
+    /**
+     * Whether this is the schema registry's topic. A topic that the registry cannot write to,
+     * because it was created with the wrong partition count or cleanup policy, is not protected.
+     */
     private boolean storesSchemas(String topic) {
         return schemasTopic
                 .get()
@@ -215,7 +218,7 @@ public final class ClientTopics implements TopicService {
                 topic,
                 "its configs cannot be replaced as a whole; change them individually",
                 () ->
-                        setting(
+                        withCheckedConfigs(
                                 topic,
                                 configs,
                                 validateOnly,
@@ -223,37 +226,37 @@ public final class ClientTopics implements TopicService {
     }
 
     /**
-     * Makes a change that sets these configs, if their names are acceptable. A name that the topic
-     * already has is always accepted: tools send all configs of a topic to change one.
+     * Runs a change that sets these configs, if they are acceptable. A config name that the topic
+     * already has is always accepted, because tools send all configs of a topic to change one.
      */
-    private CompletableFuture<TopicImage> setting(
+    private CompletableFuture<TopicImage> withCheckedConfigs(
             String topic,
             Map<String, String> configs,
             boolean validateOnly,
             Supplier<CompletableFuture<TopicImage>> change) {
-        Map<String, String> present =
+        Map<String, String> current =
                 topics.metadata().topic(topic).map(TopicImage::configs).orElse(Map.of());
         List<String> unknown =
                 configs.keySet().stream()
                         .filter(name ->
-                                TopicConfigs.find(name).isEmpty() && !present.containsKey(name))
+                                TopicConfigs.find(name).isEmpty() && !current.containsKey(name))
                         .toList();
         try {
             Optional.ofNullable(configs.get(TopicConfigs.SCHEMA_VALIDATION))
-                    .filter(value -> !value.equals(present.get(TopicConfigs.SCHEMA_VALIDATION)))
+                    .filter(value -> !value.equals(current.get(TopicConfigs.SCHEMA_VALIDATION)))
                     .ifPresent(this::checkValidation);
             Optional.ofNullable(configs.get(TopicConfigs.DELETION_PROTECTION))
-                    .filter(value -> !value.equals(present.get(TopicConfigs.DELETION_PROTECTION)))
+                    .filter(value -> !value.equals(current.get(TopicConfigs.DELETION_PROTECTION)))
                     .ifPresent(value -> checkProtection(topic, value));
             unknown.forEach(
                     keepUnknownConfigs.getAsBoolean()
                             ? ConfigNames::rejectNearMiss
                             : ConfigNames::requireKnown);
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+        } catch (MlogException error) {
+            return CompletableFuture.failedFuture(error);
         }
         CompletableFuture<TopicImage> result =
-                validatesFully(configs) && !validatesFully(present)
+                validatesFully(configs) && !validatesFully(current)
                         ? requireValidatable(topic).thenCompose(_ -> change.get())
                         : change.get();
         if (unknown.isEmpty() || validateOnly) {
@@ -273,7 +276,10 @@ public final class ClientTopics implements TopicService {
         return value != null && value.trim().equals("full");
     }
 
-    /** An unavailable registry does not prevent the change. */
+    /**
+     * Fails if a schema of the topic does not allow full validation. An unavailable registry does
+     * not prevent the change.
+     */
     private CompletableFuture<Void> requireValidatable(String topic) {
         return validationObstacles
                 .apply(topic)
@@ -294,7 +300,10 @@ public final class ClientTopics implements TopicService {
                 });
     }
 
-    /** A leader of an earlier release would store the config and validate nothing. */
+    /**
+     * Rejects schema validation below its metadata version, because a leader of an earlier release
+     * would store the config but validate nothing.
+     */
     private void checkValidation(String value) {
         String checked = TopicConfigs.known(TopicConfigs.SCHEMA_VALIDATION).check(value);
         if (!checked.equals("off") && topics.metadata().level() < MetadataLevel.BALANCING) {
@@ -309,18 +318,21 @@ public final class ClientTopics implements TopicService {
         }
     }
 
-    /** An earlier metadata version would store the config and protect nothing. */
+    /**
+     * Rejects deletion protection for internal topics, and below its metadata version, where the
+     * config would be stored but protect nothing.
+     */
     private void checkProtection(String topic, String value) {
         if (TopicConfigs.known(TopicConfigs.DELETION_PROTECTION).check(value).equals("false")) {
             return;
         }
         InternalTopics.refuse(topic, "it cannot be deleted, and needs no deletion.protection");
-        int level = topics.metadata().level();
-        if (level < MetadataLevel.KEPT_TOPICS) {
+        int metadataVersion = topics.metadata().level();
+        if (metadataVersion < MetadataLevel.KEPT_TOPICS) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
                     "deletion.protection=true needs metadata version %d, but the cluster is at version %d: finish the upgrade of the cluster first"
-                            .formatted(MetadataLevel.KEPT_TOPICS, level));
+                            .formatted(MetadataLevel.KEPT_TOPICS, metadataVersion));
         }
     }
 
@@ -329,8 +341,8 @@ public final class ClientTopics implements TopicService {
         try {
             InternalTopics.refuse(topic, why);
             return change.get();
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+        } catch (MlogException error) {
+            return CompletableFuture.failedFuture(error);
         }
     }
 }

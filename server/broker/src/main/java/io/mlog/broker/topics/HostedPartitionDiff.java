@@ -28,11 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, changes and deletes hosted partitions according to a newer image. Unchanged partitions
- * cost nothing, so that frequent changes of one partition among many are cheap. When a broker
- * changed, all partitions are checked, since their leaders must know which brokers are alive, and
- * so are they when the broker's own defaults for topics have changed. Owned by the reconciler's
- * thread.
+ * Opens, updates and deletes hosted partitions to match a newer metadata image. Owned by the
+ * reconciler's thread.
+ *
+ * <p>Unchanged partitions are not visited, so frequent changes to one partition among many are
+ * cheap. All partitions are checked when a broker has changed, because leaders must know which
+ * brokers are alive. They are also all checked when this broker's topic defaults have changed.
  */
 final class HostedPartitionDiff {
     private static final Logger LOG = LoggerFactory.getLogger(HostedPartitionDiff.class);
@@ -55,12 +56,12 @@ final class HostedPartitionDiff {
 
     private record Removed(Partition partition, boolean deleted) {}
 
-    /** The partitions of the backlog that {@link #acted} assigns to this broker. */
+    /** The partitions of the backlog that {@link #appliedImage} assigns to this broker. */
     private final Set<TopicPartition> toOpen = new HashSet<>();
 
-    private MetadataImage acted = MetadataImage.EMPTY;
+    private MetadataImage appliedImage = MetadataImage.EMPTY;
 
-    /** This broker's values for configs that topics do not set, as the partitions have them. */
+    /** The topic defaults of this broker that were last applied to the partitions. */
     private Map<String, String> defaults = Map.of();
 
     HostedPartitionDiff(
@@ -77,27 +78,28 @@ final class HostedPartitionDiff {
     }
 
     /**
-     * Acts on {@code image}, which is not older than the last. Partitions that stay get their roles
-     * first: their producers must not wait while other logs are deleted or created on the disk.
-     * Only the first step of that work is done here, and the rest by {@link #proceed}.
+     * Applies {@code image}, which must not be older than the previous image. Partitions that
+     * remain hosted get their roles first, because their producers must not wait while other logs
+     * are deleted or created on disk. This method runs only the first step of that disk work, and
+     * {@link #proceed} runs the rest.
      */
     void act(MetadataImage image) {
-        ImageDelta delta = ImageDelta.between(acted, image, brokerId);
+        ImageDelta delta = ImageDelta.between(appliedImage, image, brokerId);
         List<TopicPartition> work = new ArrayList<>();
-        for (ImageDelta.Gone gone : delta.gone()) {
-            hosted.forget(gone.name());
-            toOpen.remove(gone.name());
-            Partition present = hosted.find(gone.name());
-            if (present != null && present.topicId().equals(gone.topicId())) {
+        for (ImageDelta.Gone removed : delta.gone()) {
+            hosted.forget(removed.name());
+            toOpen.remove(removed.name());
+            Partition present = hosted.find(removed.name());
+            if (present != null && present.topicId().equals(removed.topicId())) {
                 hosted.remove(present);
-                toDelete.put(gone.name(), new Removed(present, gone.deleted()));
-                work.add(gone.name());
+                toDelete.put(removed.name(), new Removed(present, removed.deleted()));
+                work.add(removed.name());
             }
         }
         Map<String, String> present = store.topicDefaults();
-        boolean configured = !present.equals(defaults);
+        boolean configChanged = !present.equals(defaults);
         Map<TopicImage, BitSet> changed =
-                changed(delta, image, configured || !delta.brokers().isEmpty());
+                changed(delta, image, configChanged || !delta.brokers().isEmpty());
         boolean afterSmallTopic = false;
         for (Map.Entry<TopicImage, BitSet> each : changed.entrySet()) {
             boolean small = each.getKey().partitions().size() < LogBacklog.STEP_LOGS;
@@ -105,19 +107,19 @@ final class HostedPartitionDiff {
                 hosted.someRolesTaken();
             }
             afterSmallTopic = small;
-            work.addAll(change(image, each.getKey(), each.getValue(), configured));
+            work.addAll(change(image, each.getKey(), each.getValue(), configChanged));
         }
         hosted.rolesIndex(image.appliedIndex());
-        InSyncNews.tell(acted, delta, brokerId);
-        long before = acted.appliedIndex();
+        InSyncNews.tell(appliedImage, delta, brokerId);
+        long before = appliedImage.appliedIndex();
         defaults = present;
-        acted = image;
+        appliedImage = image;
         store.follow(image);
         int stepLogs =
                 delta.gone().isEmpty() && startWithoutFiles(image, changed.keySet())
                         ? LogBacklog.STEP_LOGS_WITHOUT_FILES
                         : LogBacklog.STEP_LOGS;
-        carryOut(backlog.begin(before, image.appliedIndex(), work, stepLogs));
+        runStep(backlog.begin(before, image.appliedIndex(), work, stepLogs));
     }
 
     private static boolean startWithoutFiles(MetadataImage image, Set<TopicImage> topics) {
@@ -130,14 +132,15 @@ final class HostedPartitionDiff {
         return backlog;
     }
 
-    /** Does the next step of the backlog. */
+    /** Runs the next step of the backlog. */
     void proceed() {
-        carryOut(backlog.next());
+        runStep(backlog.next());
     }
 
     /**
-     * Ends the backlog for a stop. The next start creates the missing logs, but it would keep those
-     * of a deleted topic as unknown directories.
+     * Runs the pending deletions at shutdown, and discards the rest of the backlog. The next start
+     * creates the missing logs, but it would keep the logs of a deleted topic as unknown
+     * directories.
      */
     void finishDeletions() {
         toDelete.values().forEach(this::delete);
@@ -146,33 +149,39 @@ final class HostedPartitionDiff {
         backlog.clear();
     }
 
-    /** Goes by the latest image, and deletes an old log before a new log takes its name. */
-    private void carryOut(List<TopicPartition> step) {
-        List<ImageDelta.Replica> wanted = new ArrayList<>();
+    /**
+     * Runs one step against the latest image. An old log is deleted before a new log takes its
+     * name.
+     */
+    private void runStep(List<TopicPartition> step) {
+        List<ImageDelta.Replica> replicas = new ArrayList<>();
         for (TopicPartition name : step) {
             Removed old = toDelete.remove(name);
             if (old != null) {
                 delete(old);
             }
             if (toOpen.remove(name)) {
-                TopicImage topic = acted.topic(name.topic()).orElseThrow();
-                if (acted.kept().returned().containsKey(topic.id())) {
+                TopicImage topic = appliedImage.topic(name.topic()).orElseThrow();
+                if (appliedImage.kept().returned().containsKey(topic.id())) {
                     deleteUnderFormerName(topic, name.partition());
                 }
-                wanted.add(new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
+                replicas.add(new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
             }
         }
-        List<PartitionStore.Opened> opened = store.open(wanted, acted.level());
+        List<PartitionStore.Opened> opened = store.open(replicas, appliedImage.level());
         // The new followers of one step share their first fetch request.
         WakeUps.after(() -> {
-            for (int i = 0; i < wanted.size(); i++) {
-                host(wanted.get(i), opened.get(i));
+            for (int i = 0; i < replicas.size(); i++) {
+                host(replicas.get(i), opened.get(i));
             }
         });
         cleanUp();
     }
 
-    /** The log that an undeleted topic needs can still be in the backlog. */
+    /**
+     * Runs the pending deletion of an undeleted topic's replica first. The log that the topic needs
+     * can still be in the backlog, under the topic's former name.
+     */
     private void deleteUnderFormerName(TopicImage topic, int index) {
         for (Removed old : toDelete.values()) {
             Partition partition = old.partition();
@@ -193,7 +202,7 @@ final class HostedPartitionDiff {
     /** Tries again to open replicas that could not be opened. */
     void openAgain() {
         if (!hosted.unopened().isEmpty()) {
-            act(acted);
+            act(appliedImage);
         } else {
             cleanUp();
         }
@@ -224,16 +233,16 @@ final class HostedPartitionDiff {
     }
 
     /**
-     * Changes those of these partitions that are hosted.
+     * Applies the image to those of the given partitions that are hosted.
      *
-     * @param otherDefaults whether this broker's values for what the topic does not set are others
+     * @param defaultsChanged whether this broker's topic defaults have changed
      * @return the partitions that are neither hosted nor in the backlog yet
      */
     private List<TopicPartition> change(
-            MetadataImage image, TopicImage topic, BitSet partitions, boolean otherDefaults) {
+            MetadataImage image, TopicImage topic, BitSet partitions, boolean defaultsChanged) {
         TopicSettings settings = store.settings(topic);
-        TopicImage before = acted.topic(topic.id()).orElse(null);
-        boolean configured = otherDefaults || before == null || !before.isConfiguredAs(topic);
+        TopicImage before = appliedImage.topic(topic.id()).orElse(null);
+        boolean configChanged = defaultsChanged || before == null || !before.isConfiguredAs(topic);
         List<TopicPartition> absent = new ArrayList<>();
         for (int index : partitions.stream().toArray()) {
             TopicPartition name = new TopicPartition(topic.name(), index);
@@ -244,7 +253,7 @@ final class HostedPartitionDiff {
                 }
                 continue;
             }
-            if (configured) {
+            if (configChanged) {
                 store.update(present, settings);
             }
             present.apply(views.of(image, topic, topic.partitions().get(index)));
@@ -255,7 +264,7 @@ final class HostedPartitionDiff {
 
     private void report(MetadataImage image, TopicImage topic, int index) {
         TopicPartition name = new TopicPartition(topic.name(), index);
-        // Reported as unusable, an intact log would lose the election to a shorter one.
+        // If it were reported as unusable, an intact log would lose the election to a shorter one.
         if (!store.awaitsSpace(name)) {
             reports.look(image, topic, topic.partitions().get(index), hosted.find(name));
         }
@@ -264,7 +273,7 @@ final class HostedPartitionDiff {
     private void host(ImageDelta.Replica replica, PartitionStore.Opened result) {
         TopicImage topic = replica.topic();
         TopicPartition name = replica.name();
-        PartitionView view = views.of(acted, topic, replica.partition());
+        PartitionView view = views.of(appliedImage, topic, replica.partition());
         try {
             Partition opened = result.take();
             if (hosted.add(opened)) {
@@ -277,14 +286,14 @@ final class HostedPartitionDiff {
                 LOG.error("the log of {} cannot be opened (will retry): {}", name, reason);
             }
         }
-        report(acted, topic, name.partition());
+        report(appliedImage, topic, name.partition());
     }
 
     private void delete(Removed removed) {
         Partition partition = removed.partition();
         try {
             store.delete(
-                    partition, !removed.deleted() && acted.topic(partition.topicId()).isPresent());
+                    partition, !removed.deleted() && appliedImage.topic(partition.topicId()).isPresent());
         } catch (IOException failure) {
             LOG.error(
                     "the records of deleted partition {} cannot be removed: {}",

@@ -7,14 +7,14 @@ import java.util.List;
 
 /**
  * The partitions whose logs the reconciler still has to create or delete, divided into short steps.
- * The metadata changes take turns, so a small change does not wait for a large one. Owned by the
- * reconciler's thread.
+ * Metadata changes are served round-robin, so a small change does not wait for a large one. Owned
+ * by the reconciler's thread.
  */
 final class LogBacklog {
-    /** Most logs in one step. A leader change waits for at most one step. */
+    /** The maximum number of logs in one step. A leader change waits for at most one step. */
     static final int STEP_LOGS = 64;
 
-    /** Most logs in a step that touches no log's files. */
+    /** The maximum number of logs in a step that creates or deletes no files. */
     static final int STEP_LOGS_WITHOUT_FILES = 512;
 
     /** The remaining work for the commands after {@code afterIndex}, up to {@code lastIndex}. */
@@ -29,7 +29,7 @@ final class LogBacklog {
         return step(new Change(afterIndex, lastIndex, names, stepLogs, 0));
     }
 
-    /** Takes the next step; the backlog must not be empty. */
+    /** Removes and returns the next step. The backlog must not be empty. */
     List<TopicPartition> next() {
         return step(changes.remove());
     }
@@ -52,7 +52,10 @@ final class LogBacklog {
         return changes.isEmpty();
     }
 
-    /** Whether work remains that the commands at these indexes, inclusive, may have caused. */
+    /**
+     * Whether work remains that a command from {@code firstIndex} to {@code lastIndex}, inclusive,
+     * may have caused.
+     */
     boolean hasWorkOf(long firstIndex, long lastIndex) {
         return changes.stream()
                 .anyMatch(each -> each.afterIndex < lastIndex && firstIndex <= each.lastIndex);

@@ -33,12 +33,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Administration of topics: turns requests into commands of the metadata log, and answers once the
- * reconciler has acted on them here. A request that is only to be validated is decided on {@code
- * previews}, since that may take as long as the change itself. Holds no state; any thread.
+ * Topic administration. Turns requests into commands for the metadata log, and responds once this
+ * broker's reconciler has applied them. A validate-only request runs on the {@code previews}
+ * executor, because validation may take as long as the change itself. Stateless and thread-safe.
  */
 public final class MetadataTopics implements TopicService {
-    /** Together with the wait for other brokers, less than the clients' default timeout of 30 s. */
+    /**
+     * How long to wait for this broker's reconciler. Together with the wait for other brokers, it
+     * is less than the clients' default timeout of 30 s.
+     */
     private static final int OWN_WAIT_MS = 20_000;
 
     private static final int OTHERS_WAIT_MS = 5000;
@@ -59,38 +62,38 @@ public final class MetadataTopics implements TopicService {
         CompletableFuture<MetadataImage> actedOn(long index, boolean withLogs);
     }
 
-    /** The other brokers. */
+    /** Waits for the other brokers to apply a change. */
     @FunctionalInterface
     public interface Others {
         /** There are no other brokers. */
         Others NONE = (index, timeoutMs) -> CompletableFuture.completedFuture(true);
 
         /**
-         * Completes once every other broker in service has acted on the command at {@code index},
-         * or after {@code timeoutMs}; never fails.
+         * Completes once every other active broker has applied the command at {@code index}, or
+         * after {@code timeoutMs}. Never completes exceptionally.
          */
         CompletableFuture<?> actedOn(long index, int timeoutMs);
     }
 
     /** Computes a topic's configs after a change, at a metadata version. */
     private interface Reconfiguration {
-        Map<String, String> after(Map<String, String> before, int level);
+        Map<String, String> after(Map<String, String> before, int metadataVersion);
     }
 
     /**
-     * The settings for a request for an unknown topic.
+     * The broker settings for topic creation.
      *
-     * @param autoCreate whether the request creates the topic
-     * @param partitions of a topic created without a number
+     * @param autoCreate whether a request for an unknown topic creates it
+     * @param partitions the partition count of a topic that is created without one
      */
     public record Defaults(boolean autoCreate, int partitions) {}
 
     /**
-     * Submits to {@code log}.
+     * Creates a service that submits its commands to {@code log}.
      *
-     * @param newTopicIds gives random ids
-     * @param previews runs validations; bounded, rejecting when full
-     * @param others the other brokers, which must have a new partition, too, before it is announced
+     * @param newTopicIds supplies random topic IDs
+     * @param previews runs validations; bounded, and rejects tasks when full
+     * @param others the other brokers, which must also have a new partition before it is announced
      */
     public MetadataTopics(
             MetadataLog log,
@@ -170,20 +173,20 @@ public final class MetadataTopics implements TopicService {
 
     @Override
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
-        boolean counted =
+        boolean hasPartitionCount =
                 topic.partitions() != MetadataCommand.DEFAULT || !topic.assignments().isEmpty();
         Map<String, String> configs;
         try {
             configs = tiering.ofNewTopic(topic.name(), topic.configs(), log.image().level());
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+        } catch (MlogException error) {
+            return CompletableFuture.failedFuture(error);
         }
         return configuring(
                 Map.of(),
                 new MetadataCommand.CreateTopic(
                         topic.name(),
                         newTopicIds.get(),
-                        counted ? topic.partitions() : defaults.get().partitions(),
+                        hasPartitionCount ? topic.partitions() : defaults.get().partitions(),
                         topic.replicas(),
                         topic.assignments(),
                         configs),
@@ -206,21 +209,21 @@ public final class MetadataTopics implements TopicService {
         }
         try {
             TopicName.check(topic);
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+        } catch (MlogException error) {
+            return CompletableFuture.failedFuture(error);
         }
         return create(NewTopic.withDefaults(topic), false)
-                .exceptionallyCompose(failure -> existingAfterAll(topic, failure));
+                .exceptionallyCompose(failure -> existingTopicOrFailure(topic, failure));
     }
 
     /** Another request may have created the topic in the meantime. */
-    private CompletableFuture<TopicImage> existingAfterAll(String topic, Throwable failure) {
+    private CompletableFuture<TopicImage> existingTopicOrFailure(String topic, Throwable failure) {
         Throwable cause = MlogException.causeOf(failure);
-        if (cause instanceof MlogException refusal
-                && refusal.code() == ErrorCode.TOPIC_ALREADY_EXISTS) {
+        if (cause instanceof MlogException error
+                && error.code() == ErrorCode.TOPIC_ALREADY_EXISTS) {
             return reconciled
                     .actedOn(log.appliedIndex(), true)
-                    .thenApply(image -> image.topic(topic).orElseThrow(() -> refusal));
+                    .thenApply(image -> image.topic(topic).orElseThrow(() -> error));
         }
         return CompletableFuture.failedFuture(cause);
     }
@@ -244,11 +247,11 @@ public final class MetadataTopics implements TopicService {
             List<ConfigEdit> edits = changes.stream().map(MetadataTopics::edit).toList();
             return reconfigure(
                     topic,
-                    (before, level) -> TopicConfigs.edited(before, edits, level),
+                    (before, metadataVersion) -> TopicConfigs.edited(before, edits, metadataVersion),
                     new MetadataCommand.SetTopicConfigs(topic, edits),
                     validateOnly);
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+        } catch (MlogException error) {
+            return CompletableFuture.failedFuture(error);
         }
     }
 
@@ -274,19 +277,20 @@ public final class MetadataTopics implements TopicService {
             String topic, Map<String, String> configs, boolean validateOnly) {
         return reconfigure(
                 topic,
-                (_, level) -> TopicConfigs.check(configs, level),
+                (_, metadataVersion) -> TopicConfigs.check(configs, metadataVersion),
                 new MetadataCommand.ReplaceTopicConfigs(topic, configs),
                 validateOnly);
     }
 
     /**
-     * The rules of tiering need the present configs, which another broker may just have changed.
+     * Submits a config change. The tiering rules need the current configs, which another broker may
+     * just have changed, so a broker with a remote store first catches up with the metadata log.
      */
     private CompletableFuture<TopicImage> reconfigure(
             String topic, Reconfiguration change, MetadataCommand command, boolean validateOnly) {
-        CompletableFuture<MetadataImage> present =
+        CompletableFuture<MetadataImage> current =
                 tiering.hasStore() ? caughtUp() : CompletableFuture.completedFuture(log.image());
-        return present.thenCompose(image -> {
+        return current.thenCompose(image -> {
             Optional<Map<String, String>> before = image.topic(topic).map(TopicImage::configs);
             if (tiering.hasStore() && before.isPresent()) {
                 tiering.check(topic, before.get(), change.after(before.get(), image.level()));
@@ -323,28 +327,31 @@ public final class MetadataTopics implements TopicService {
                 .thenCompose(done ->
                         reconciled
                                 .actedOn(done.index(), true)
-                                .thenApply(image -> hostedHere(topicOf(done), image))
+                                .thenApply(image -> requireUsable(topicOf(done), image))
                                 .orTimeout(OWN_WAIT_MS, TimeUnit.MILLISECONDS)
-                                .exceptionally(failure -> decidedAnyhow(done, failure))
-                                .thenCompose(topic -> knownElsewhere(command, done, topic)));
+                                .exceptionally(failure -> committedResult(done, failure))
+                                .thenCompose(topic -> awaitOtherBrokers(command, done, topic)));
     }
 
     /**
-     * A committed change is reported as made, even if this broker stops before it has acted on the
+     * Reports a committed change as successful, even if this broker stops before it has applied the
      * change, or is still creating or deleting logs. Clients retry until a partition is ready.
      */
-    private static TopicImage decidedAnyhow(CommandResult.Done done, Throwable failure) {
+    private static TopicImage committedResult(CommandResult.Done done, Throwable failure) {
         Throwable cause = MlogException.causeOf(failure);
         if (cause instanceof TimeoutException
-                || (cause instanceof MlogException refusal
-                        && refusal.code() == ErrorCode.NOT_READY)) {
+                || (cause instanceof MlogException error
+                        && error.code() == ErrorCode.NOT_READY)) {
             return topicOf(done);
         }
         throw new CompletionException(cause);
     }
 
-    /** New partitions are announced when every live broker has them. */
-    private CompletableFuture<TopicImage> knownElsewhere(
+    /**
+     * Delays the response for new partitions until every active broker has them, or the wait times
+     * out.
+     */
+    private CompletableFuture<TopicImage> awaitOtherBrokers(
             MetadataCommand command, CommandResult.Done done, TopicImage topic) {
         boolean creates =
                 command instanceof MetadataCommand.CreateTopic
@@ -369,7 +376,7 @@ public final class MetadataTopics implements TopicService {
     private static CommandResult.Done done(CommandResult result) {
         return switch (result) {
             case CommandResult.Done done -> done;
-            case CommandResult.Refused refused -> throw refused.toException();
+            case CommandResult.Refused rejected -> throw rejected.toException();
         };
     }
 
@@ -384,9 +391,9 @@ public final class MetadataTopics implements TopicService {
      * Fails for a topic that exists in the metadata but cannot be used, because this broker has the
      * only replica of a partition and could not open it.
      */
-    private TopicImage hostedHere(TopicImage topic, MetadataImage image) {
+    private TopicImage requireUsable(TopicImage topic, MetadataImage image) {
         if (image.topic(topic.id()).isEmpty()) {
-            return topic; // deleted, by this command or since
+            return topic; // deleted by this command or a later one
         }
         for (UnopenedReplica each : hosted.unopened()) {
             if (each.topicId().equals(topic.id()) && each.view().replicas().size() == 1) {

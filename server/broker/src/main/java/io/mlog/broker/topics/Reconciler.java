@@ -16,45 +16,47 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the hosted partitions follow the metadata: passes the newest image to {@link
- * HostedPartitionDiff} on its own thread, never on the metadata log's, and skips outdated images.
- * It acts only on images that contain this boot of the broker as the latest one.
+ * Keeps the hosted partitions consistent with the metadata. It passes the newest image to {@link
+ * HostedPartitionDiff} on its own thread, never on the metadata log's thread, and skips outdated
+ * images. It applies only images in which this incarnation of the broker is the latest registered
+ * one.
  *
- * <p>Requests that changed the metadata wait here ({@link #actedOn}) until this broker has acted on
- * their change, so that the next request never finds a topic announced but missing.
+ * <p>A request that changed the metadata waits in {@link #actedOn} until this broker has applied
+ * the change, so that the next request never finds a topic that is announced but missing.
  *
  * <p>Logs are created and deleted in short steps ({@link LogBacklog}). A newer image is applied
  * between two steps, so a large change does not delay leader changes.
  */
 public final class Reconciler implements AutoCloseable {
-    private static final long NOTHING_ACTED = -1;
+    private static final long NOTHING_APPLIED = -1;
 
     private final PartitionViewFactory views;
     private final PartitionStore store;
     private final HostedPartitionDiff changes;
-    private final Consumer<MetadataImage> acted;
+    private final Consumer<MetadataImage> onApplied;
     private final Executor executor;
     private final Consumer<Throwable> fatal;
     private final CompletableFuture<List<TopicIdPartition>> suspects = new CompletableFuture<>();
     private final List<Waiting> waiting = new ArrayList<>(); // guarded by this
     private @Nullable MetadataImage newest; // guarded by this
-    private boolean busy; // guarded by this: a turn is running or about to run
+    private boolean busy; // guarded by this: reconcile() is running or scheduled
     private boolean closed; // guarded by this
-    private boolean opensAgain; // guarded by this
-    private long actedIndex = NOTHING_ACTED; // owned by the serial executor
+    private boolean retryRequested; // guarded by this
+    private long reconciledIndex = NOTHING_APPLIED; // owned by the serial executor
 
     /**
-     * Waits for the image at {@code index}, and for the logs of the commands from {@code first}.
+     * A request that waits for the image at {@code index}, and for the logs of the commands from
+     * {@code first} to {@code index}.
      */
     private record Waiting(long first, long index, CompletableFuture<MetadataImage> done) {}
 
     /**
-     * Waits for the first image.
+     * Creates a reconciler, which is idle until the first image is published.
      *
-     * @param self this boot of the broker
+     * @param self this incarnation of the broker
      * @param reports called after each image, to report the logs of leaderless partitions
-     * @param acted called with each image after the broker has acted on it, and again after each
-     *     later step that creates its logs, on the reconciler's thread
+     * @param onApplied called on the reconciler's thread with each image after the broker has
+     *     applied it, and again after each later step that creates its logs
      * @param executor serial executor, whose thread may block on the disk
      * @param fatal called with an internal error; the broker then stops
      */
@@ -63,18 +65,18 @@ public final class Reconciler implements AutoCloseable {
             HostedPartitions hosted,
             PartitionStore store,
             LogReports reports,
-            Consumer<MetadataImage> acted,
+            Consumer<MetadataImage> onApplied,
             Executor executor,
             Consumer<Throwable> fatal) {
         this.views = new PartitionViewFactory(self);
         this.store = store;
         this.changes = new HostedPartitionDiff(self.brokerId(), hosted, store, views, reports);
-        this.acted = acted;
+        this.onApplied = onApplied;
         this.executor = executor;
         this.fatal = fatal;
     }
 
-    /** Takes a newer image; the metadata log's thread calls this in order. Does not block. */
+    /** Accepts a newer image. The metadata log's thread calls this in log order. Does not block. */
     public void published(MetadataImage image) {
         synchronized (this) {
             if (!views.mayActOn(image)
@@ -86,27 +88,25 @@ public final class Reconciler implements AutoCloseable {
         wake();
     }
 
-    /**
-     * Tries again to open replicas that could not be opened, though the metadata did not change.
-     */
+    /** Retries opening the replicas that failed to open, even if the metadata has not changed. */
     public void openAgain() {
         synchronized (this) {
-            opensAgain = true;
+            retryRequested = true;
         }
         wake();
     }
 
     /**
-     * Completes, with the image, once this broker has acted on the command at {@code index}. The
-     * logs of an earlier large change may still be missing.
+     * Completes with the image once this broker has applied the command at {@code index}. The logs
+     * of an earlier large change may still be missing.
      */
     public CompletableFuture<MetadataImage> actedOn(long index) {
         return actedOn(index, true);
     }
 
     /**
-     * The same; without {@code withLogs}, the command's own logs may be missing too if they are
-     * many.
+     * Like {@link #actedOn(long)}. If {@code withLogs} is false, the command's own logs may also
+     * still be missing when there are many.
      */
     public CompletableFuture<MetadataImage> actedOn(long index, boolean withLogs) {
         return await(withLogs ? index : Long.MAX_VALUE, index);
@@ -144,16 +144,16 @@ public final class Reconciler implements AutoCloseable {
             }
             busy = true;
         }
-        executor.execute(this::turn);
+        executor.execute(this::reconcile);
     }
 
-    private void turn() {
+    private void reconcile() {
         try {
             for (MetadataImage next = next(); next != null; next = next()) {
                 if (isClosed()) {
                     changes.finishDeletions();
                 } else {
-                    act(next);
+                    apply(next);
                     proceed(next);
                 }
             }
@@ -166,11 +166,14 @@ public final class Reconciler implements AutoCloseable {
         return closed;
     }
 
-    /** The next image to act on, or with which to complete waiting requests; null ends the turn. */
+    /**
+     * Returns the next image to apply, or with which to complete waiting requests. Returns null
+     * when no work remains, which ends {@link #reconcile}.
+     */
     private synchronized @Nullable MetadataImage next() {
         MetadataImage image = newest;
         boolean due =
-                image != null && (opensAgain || image.appliedIndex() > actedIndex || isDue(image));
+                image != null && (retryRequested || image.appliedIndex() > reconciledIndex || isDue(image));
         if ((!closed && due) || !changes.backlog().isEmpty()) {
             return image;
         }
@@ -178,39 +181,39 @@ public final class Reconciler implements AutoCloseable {
         return null;
     }
 
-    private void act(MetadataImage image) {
-        boolean retries = takeOpensAgain();
-        boolean starting = actedIndex == NOTHING_ACTED;
+    private void apply(MetadataImage image) {
+        boolean retries = takeRetryRequest();
+        boolean starting = reconciledIndex == NOTHING_APPLIED;
         if (starting) {
             recover(image);
         }
-        if (image.appliedIndex() > actedIndex) {
+        if (image.appliedIndex() > reconciledIndex) {
             changes.act(image);
             // The recovered logs belong to this image, so all are hosted before the next one.
             while (starting && !changes.backlog().isEmpty()) {
                 changes.proceed();
             }
-            acted.accept(image);
+            onApplied.accept(image);
         } else {
             changes.followDefaults(image);
             if (retries) {
                 changes.openAgain();
             }
         }
-        actedIndex = image.appliedIndex();
+        reconciledIndex = image.appliedIndex();
         complete(image);
     }
 
-    private synchronized boolean takeOpensAgain() {
-        boolean wanted = opensAgain;
-        opensAgain = false;
-        return wanted;
+    private synchronized boolean takeRetryRequest() {
+        boolean requested = retryRequested;
+        retryRequested = false;
+        return requested;
     }
 
     private void proceed(MetadataImage image) {
         if (!changes.backlog().isEmpty()) {
             changes.proceed();
-            acted.accept(image);
+            onApplied.accept(image);
             complete(image);
         }
     }
@@ -249,8 +252,8 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /**
-     * Ends the work after the present step and the pending deletions; to wait for that, close the
-     * executor and wait for its end. Waiting requests are refused.
+     * Stops after the current step and the pending deletions. To wait for that, shut down the
+     * executor and await its termination. Waiting requests fail with {@code NOT_READY}.
      */
     @Override
     public void close() {

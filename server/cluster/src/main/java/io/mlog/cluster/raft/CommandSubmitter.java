@@ -25,15 +25,18 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of this node until their outcome is known, at most a fixed number, each for a
- * bounded time. Brings them to the metadata's leader: into this node's log, or over the wire. What
- * no leader has taken is tried again until its time is over; commands submitted one after the other
- * stay in their order unless that happens. Any thread.
+ * Tracks this node's metadata commands until their outcome is known, and routes them to the
+ * controller. A command is proposed to the local log if this node is the Raft leader, and is
+ * forwarded otherwise. The number of pending commands is bounded, and each has a timeout.
+ * Thread-safe.
+ *
+ * <p>A command that no leader has accepted is retried until it times out. Commands that are
+ * submitted one after another keep their order, unless one is retried.
  */
 final class CommandSubmitter {
     private static final int RETRY_MS = 10;
 
-    private final int most;
+    private final int maxPending;
     private final int timeoutMs;
     private final RatisServer server;
     private final LeaderLocator leaders;
@@ -44,7 +47,7 @@ final class CommandSubmitter {
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Submission> waiting = ConcurrentHashMap.newKeySet();
     private final Map<Long, Submission> byCall = new ConcurrentHashMap<>();
-    private final Queue<Submission> parked = new ConcurrentLinkedQueue<>(); // at most most
+    private final Queue<Submission> parked = new ConcurrentLinkedQueue<>(); // bounded by maxPending
     private final AtomicBoolean retrying = new AtomicBoolean();
     private final Executor retries =
             CompletableFuture.delayedExecutor(
@@ -62,7 +65,7 @@ final class CommandSubmitter {
             QuorumClient client,
             PeerLines lines,
             AppliedIndex applied) {
-        this.most = settings.maxPending();
+        this.maxPending = settings.maxPending();
         this.timeoutMs = settings.submitTimeoutMs();
         this.server = server;
         this.leaders = leaders;
@@ -72,17 +75,17 @@ final class CommandSubmitter {
         this.applied = applied;
     }
 
-    // ---- commands that wait
+    // ---- pending commands
 
-    /** A new one; already failed when too many wait. */
+    /** Registers a new submission. It has already failed if too many commands are pending. */
     Submission open(ByteString command) {
         Submission submission = new Submission(command, timeoutMs);
-        if (count.incrementAndGet() > most) {
+        if (count.incrementAndGet() > maxPending) {
             count.decrementAndGet();
             submission.fail(
                     ErrorCode.NOT_READY,
                     "too many metadata changes are pending (the limit is %d); try again"
-                            .formatted(most));
+                            .formatted(maxPending));
             return submission;
         }
         waiting.add(submission);
@@ -99,9 +102,9 @@ final class CommandSubmitter {
     }
 
     /**
-     * About to give the command to the leader of {@code term} under {@code callId}.
+     * Records that the command is about to be sent to the leader of {@code term} as {@code callId}.
      *
-     * @return false when it is not to be given to it
+     * @return false if the command must not be sent to that leader
      */
     boolean take(Submission submission, long callId, long term) {
         byCall.put(callId, submission);
@@ -109,7 +112,7 @@ final class CommandSubmitter {
             if (term >= appliedTerm) {
                 return true;
             }
-            // Too late to be told that it was lost.
+            // A later term was already applied, so termApplied would not detect the command's loss.
             submission.untaken(callId, "the controller changed");
         }
         byCall.remove(callId);
@@ -117,9 +120,9 @@ final class CommandSubmitter {
     }
 
     /**
-     * The leader certainly did not take it.
+     * Records that the leader definitely did not accept the command.
      *
-     * @return whether it is to be given to another one
+     * @return whether the command should be submitted again
      */
     boolean untaken(Submission submission, long callId, String reason) {
         boolean again = submission.untaken(callId, reason);
@@ -129,7 +132,7 @@ final class CommandSubmitter {
         return again;
     }
 
-    /** A command of this node was applied. Apply thread. */
+    /** Completes the submission of a command that was applied. Called on the apply thread. */
     void applied(long callId, CommandResult result) {
         Submission submission = byCall.get(callId);
         if (submission != null) {
@@ -138,9 +141,9 @@ final class CommandSubmitter {
     }
 
     /**
-     * An entry of {@code term} was applied. Those that were lost with an earlier leader go to the
-     * present one, and so does what waits to be sent to the earlier one, behind a call that may
-     * never be answered. Apply thread.
+     * Handles an applied entry of {@code term}. Commands that were lost with an earlier leader are
+     * routed to the current leader. So are the commands still queued for the earlier leader, which
+     * wait for a call that may never get a response. Called on the apply thread.
      */
     void termApplied(long term) {
         if (term == appliedTerm) {
@@ -156,21 +159,24 @@ final class CommandSubmitter {
                         lost.add(submission);
                     });
         }
-        // Off the apply thread: handing over may wait for it.
+        // Use another thread, because proposing a command may wait for the apply thread.
         Thread.ofVirtual()
                 .name("raft-again")
                 .start(() -> {
-                    leaveLeaderBefore(term);
+                    closeStaleForwarder(term);
                     lost.forEach(this::route);
                 });
     }
 
-    /** Entries up to one of {@code term} were skipped by a snapshot. Apply thread. */
+    /**
+     * Records that a snapshot skipped the entries up to one of {@code term}. Called on the apply
+     * thread.
+     */
     void skipped(long term) {
         waiting.forEach(submission -> submission.skipped(term));
     }
 
-    /** Waits until none waits any more, at most so long. */
+    /** Waits for the currently pending commands to complete, for at most {@code limitMs}. */
     void awaitNone(long limitMs) throws InterruptedException {
         try {
             CompletableFuture.allOf(
@@ -179,11 +185,11 @@ final class CommandSubmitter {
                                     .toArray(CompletableFuture<?>[]::new))
                     .get(limitMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            // A refusal is an end, too; what still waits is failed.
+            // A rejected command is complete too. The caller fails the commands still pending.
         }
     }
 
-    /** Fails all that wait. */
+    /** Fails all pending commands. */
     void failAll(ErrorCode code, String message) {
         waiting.forEach(submission -> submission.fail(code, message));
     }
@@ -197,9 +203,9 @@ final class CommandSubmitter {
                 });
     }
 
-    // ---- their way to the leader
+    // ---- routing to the leader
 
-    /** Gives the command to the leader, now or as soon as there is one. */
+    /** Sends the command to the leader, now or as soon as a leader is known. */
     void route(Submission submission) {
         switch (leaders.find()) {
             case Found.Here here -> propose(submission, here.term());
@@ -208,14 +214,14 @@ final class CommandSubmitter {
         }
     }
 
-    private synchronized void leaveLeaderBefore(long term) {
+    private synchronized void closeStaleForwarder(long term) {
         if (forwarder != null && forwarder.leadsBefore(term)) {
             forwarder.close();
             forwarder = null;
         }
     }
 
-    /** Tries again in a moment, unless somebody has it. */
+    /** Queues the command for a retry, unless it is complete or a leader may already have it. */
     void park(Submission submission) {
         if (!submission.isDone() && submission.call().isEmpty()) {
             parked.add(submission);
@@ -223,7 +229,7 @@ final class CommandSubmitter {
         }
     }
 
-    /** Stops forwarding; nothing is tried again. */
+    /** Closes the current forwarder. */
     synchronized void close() {
         if (forwarder != null) {
             forwarder.close();
@@ -247,7 +253,7 @@ final class CommandSubmitter {
             retryLater();
             return;
         }
-        // No more than are there now: what is parked again meanwhile waits its time.
+        // Route only the commands parked so far. One that is parked again waits for the next retry.
         for (int i = parked.size(); i > 0; i--) {
             Submission next = parked.poll();
             if (next != null) {
@@ -275,7 +281,10 @@ final class CommandSubmitter {
                 });
     }
 
-    /** A command that was applied here is answered by the log itself. */
+    /**
+     * Handles a proposal's outcome. A command that was applied locally is completed by {@link
+     * #applied(long, CommandResult)} instead.
+     */
     private void settled(Submission submission, long callId, CommandOutcome outcome) {
         switch (outcome) {
             case CommandOutcome.Untaken(String reason) -> {
@@ -283,7 +292,7 @@ final class CommandSubmitter {
                     park(submission);
                 }
             }
-            case CommandOutcome.Refused(var code, var sentence) -> submission.fail(code, sentence);
+            case CommandOutcome.Refused(var code, var message) -> submission.fail(code, message);
             case CommandOutcome.Applied done -> {}
             case CommandOutcome.Unknown unknown -> {}
         }
@@ -296,12 +305,12 @@ final class CommandSubmitter {
     }
 
     private synchronized Forwarder forwarderTo(Found.There there) {
-        Forwarder present = forwarder;
-        if (present != null && present.isTo(there)) {
-            return present;
+        Forwarder current = forwarder;
+        if (current != null && current.isTo(there)) {
+            return current;
         }
-        if (present != null) {
-            present.close();
+        if (current != null) {
+            current.close();
         }
         Forwarder next = new Forwarder(there, server, leaders, this, client, lines, applied);
         forwarder = next;

@@ -23,17 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands commands to one leader in one term, in their order: whatever came while one batch was under
- * way goes with the next. A virtual thread sends while there is something to send; the queue is
- * guarded by this object's monitor and bounded by the number of commands that may wait.
+ * Forwards commands to one leader in one term, in order. Commands that arrive while a batch is in
+ * flight are sent in the next batch. A virtual thread runs while there is something to send. The
+ * queue is guarded by this object's monitor, and bounded by the limit on pending commands.
  */
 final class Forwarder {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
-    /** Times that commands are sent again after a connection broke, and the time between them. */
-    private static final int MOST_AGAIN = 5;
+    /** How often a batch is resent after its connection failed. */
+    private static final int MAX_RESENDS = 5;
 
-    private static final int AGAIN_MS = 20;
+    private static final int RESEND_BACKOFF_MS = 20;
 
     private final Found.There leader;
     private final RatisServer server;
@@ -74,7 +74,9 @@ final class Forwarder {
     }
 
     /**
-     * @return false when closed
+     * Queues a command for the leader.
+     *
+     * @return false if this forwarder is closed
      */
     synchronized boolean add(Submission submission) {
         if (closed) {
@@ -88,7 +90,10 @@ final class Forwarder {
         return true;
     }
 
-    /** Another one leads: what was not sent is given back, and nobody waits for answers here. */
+    /**
+     * Closes this forwarder after a leader change. Unsent commands return to the submitter, and the
+     * forwarder stops waiting for responses.
+     */
     void close() {
         List<Submission> unsent;
         synchronized (this) {
@@ -106,7 +111,7 @@ final class Forwarder {
         }
     }
 
-    /** Empty when there is nothing to send for now. */
+    /** Returns the next batch, which is empty if nothing is queued. */
     private List<Sent> nextBatch() {
         List<Sent> batch = new ArrayList<>();
         int bytes = 0;
@@ -143,23 +148,24 @@ final class Forwarder {
             replied(batch, client.submit(leader.peer(), forwarded));
         } catch (NotSentException e) {
             leaders.forget(leader);
-            giveBack(batch, "%s cannot be reached: %s".formatted(leader.peer(), e.getMessage()));
+            returnToSubmitter(batch, "%s cannot be reached: %s".formatted(leader.peer(), e.getMessage()));
         } catch (IOException e) {
             LOG.debug("no response to the commands forwarded to {}", leader.peer(), e);
-            // A node that is not a member yet learns of another leader only by asking again.
+            // A node that is not a member yet learns of a new leader only by querying again.
             leaders.forget(leader);
-            sendAgain(batch, forwarded);
+            resend(batch, forwarded);
         }
     }
 
     /**
-     * The leader may have them, or they were lost with a connection that had long been broken. When
-     * it cannot be reached any more, either they are applied, or an entry of a later term is.
+     * Resends a batch that got no response. The leader may have the commands, or they were lost on
+     * a connection that had long been broken. If the leader stays unreachable, the log decides the
+     * outcome: either the commands are applied, or an entry of a later term is.
      */
-    private void sendAgain(List<Sent> batch, ForwardedCommands forwarded) {
-        for (int i = 0; i < MOST_AGAIN && !isClosed() && !areDone(batch); i++) {
+    private void resend(List<Sent> batch, ForwardedCommands forwarded) {
+        for (int i = 0; i < MAX_RESENDS && !isClosed() && !areDone(batch); i++) {
             try {
-                TimeUnit.MILLISECONDS.sleep(i == 0 ? 0 : AGAIN_MS);
+                TimeUnit.MILLISECONDS.sleep(i == 0 ? 0 : RESEND_BACKOFF_MS);
                 if (client.submitAgain(leader.peer(), forwarded)
                         instanceof QuorumReply.Outcomes outcomes) {
                     replied(batch, outcomes);
@@ -192,9 +198,9 @@ final class Forwarder {
             case QuorumReply.Leads leads -> {
                 leaders.forget(leader);
                 leaders.learn(leads);
-                giveBack(batch, leader.peer() + " is not the controller");
+                returnToSubmitter(batch, leader.peer() + " is not the controller");
             }
-            case QuorumReply.TryLater(String reason) -> giveBack(batch, reason);
+            case QuorumReply.TryLater(String reason) -> returnToSubmitter(batch, reason);
             case QuorumReply.Outcomes others ->
                     LOG.warn(
                             "the response from {} has the wrong number of results: expected {}, found {}",
@@ -209,13 +215,13 @@ final class Forwarder {
         }
     }
 
-    private void giveBack(List<Sent> batch, String reason) {
+    private void returnToSubmitter(List<Sent> batch, String reason) {
         for (Sent sent : batch) {
-            giveBack(sent, reason);
+            returnToSubmitter(sent, reason);
         }
     }
 
-    private void giveBack(Sent sent, String reason) {
+    private void returnToSubmitter(Sent sent, String reason) {
         if (submitter.untaken(sent.submission(), sent.callId(), reason)) {
             submitter.park(sent.submission());
         }
@@ -224,16 +230,19 @@ final class Forwarder {
     private void settled(Sent sent, CommandOutcome outcome) {
         switch (outcome) {
             case CommandOutcome.Applied(long index, var result) ->
-                    answerOnceApplied(sent.submission(), index, result.asReadOnlyByteBuffer());
-            case CommandOutcome.Untaken(String reason) -> giveBack(sent, reason);
-            case CommandOutcome.Refused(var code, String sentence) ->
-                    sent.submission().fail(code, sentence);
+                    completeOnceApplied(sent.submission(), index, result.asReadOnlyByteBuffer());
+            case CommandOutcome.Untaken(String reason) -> returnToSubmitter(sent, reason);
+            case CommandOutcome.Refused(var code, String message) ->
+                    sent.submission().fail(code, message);
             case CommandOutcome.Unknown unknown -> {}
         }
     }
 
-    /** Usually this node has applied it by then and answered itself. */
-    private void answerOnceApplied(Submission submission, long index, ByteBuffer bytes) {
+    /**
+     * Completes the submission once this node has applied {@code index}. Usually the node has
+     * already applied the command, and so completed the submission.
+     */
+    private void completeOnceApplied(Submission submission, long index, ByteBuffer bytes) {
         if (submission.isDone()) {
             return;
         }

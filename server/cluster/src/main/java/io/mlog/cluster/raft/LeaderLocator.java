@@ -13,21 +13,22 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 
 /**
- * Finds who leads: as Ratis knows, else as others say, whom a node asks that is no member or has
- * not heard from a leader. Any thread.
+ * Finds the Raft leader. It uses the leader that Ratis knows, and otherwise a hint from other
+ * nodes. A node queries its peers for that hint if it is not a member, or has not heard from a
+ * leader. Thread-safe.
  */
 final class LeaderLocator {
-    private static final int ASK_MS = 500;
+    private static final int QUERY_TIMEOUT_MS = 500;
 
-    /** Where commands go. */
+    /** The result of a lookup, which determines where commands are sent. */
     sealed interface Found {
-        /** This node leads. */
+        /** This node is the leader. */
         record Here(long term) implements Found {}
 
-        /** Another node leads. */
+        /** Another node is the leader. */
         record There(PeerId peer, long term) implements Found {}
 
-        /** Nobody that is known. */
+        /** No leader is known. */
         record Nobody() implements Found {}
     }
 
@@ -37,7 +38,7 @@ final class LeaderLocator {
     private final PeerLines lines;
     private final AtomicReference<Optional<Found.There>> hint =
             new AtomicReference<>(Optional.empty());
-    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean querying = new AtomicBoolean();
 
     LeaderLocator(PeerId self, RatisServer server, QuorumClient client, PeerLines lines) {
         this.self = self;
@@ -62,7 +63,7 @@ final class LeaderLocator {
         return info.isLeader() ? new Found.Here(term) : new Found.Nobody();
     }
 
-    /** What this node tells others who ask. */
+    /** Returns this node's view of the term and the leader, as a response to other nodes. */
     QuorumReply.Leads tell() {
         DivisionInfo info = server.info();
         return new QuorumReply.Leads(
@@ -75,55 +76,57 @@ final class LeaderLocator {
     }
 
     /**
-     * Another node has named the leader. It may still name this node, even with the data directory
-     * that it has lost; that is ignored.
+     * Stores the leader that another node has reported. A report that names this node is ignored.
+     * Peers may still name this node, even with a data directory that it has lost.
      */
-    void learn(QuorumReply.Leads told) {
-        told.leader()
+    void learn(QuorumReply.Leads reported) {
+        reported.leader()
                 .filter(leader -> !leader.peer().nodeId().equals(self.nodeId()))
                 .ifPresent(leader -> {
                     lines.remember(leader.peer(), leader.address());
-                    Found.There there = new Found.There(leader.peer(), told.term());
+                    Found.There there = new Found.There(leader.peer(), reported.term());
                     hint.accumulateAndGet(Optional.of(there), LeaderLocator::later);
                 });
     }
 
-    /** It was not so, or is not any more. */
+    /** Discards the hint, because it was wrong or is outdated. */
     void forget(Found.There there) {
         hint.compareAndSet(Optional.of(there), Optional.empty());
     }
 
-    /** Asks every known peer, unless that is under way. */
+    /**
+     * Queries the known peers for the leader in the background, unless a query is already running.
+     */
     void ask() {
-        if (asking.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("raft-ask").start(this::askAll);
+        if (querying.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("raft-ask").start(this::queryPeers);
         }
     }
 
-    private void askAll() {
+    private void queryPeers() {
         try {
             for (PeerId peer : lines.known().keySet()) {
                 if (!peer.equals(self) && find() instanceof Found.Nobody) {
-                    ask(peer);
+                    query(peer);
                 }
             }
         } finally {
-            asking.set(false);
+            querying.set(false);
         }
     }
 
-    private void ask(PeerId peer) {
+    private void query(PeerId peer) {
         try {
-            if (client.whoLeads(peer, ASK_MS) instanceof QuorumReply.Leads told) {
-                learn(told);
+            if (client.whoLeads(peer, QUERY_TIMEOUT_MS) instanceof QuorumReply.Leads reported) {
+                learn(reported);
             }
         } catch (IOException e) {
-            // One that does not answer knows nothing; another one may.
+            // This peer did not respond, but another peer may know the leader.
         }
     }
 
     private static Optional<Found.There> later(
-            Optional<Found.There> known, Optional<Found.There> told) {
-        return known.isEmpty() || known.get().term() <= told.get().term() ? told : known;
+            Optional<Found.There> known, Optional<Found.There> reported) {
+        return known.isEmpty() || known.get().term() <= reported.get().term() ? reported : known;
     }
 }

@@ -19,11 +19,14 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.server.DivisionInfo;
 
-/** Answers other nodes: takes their commands while this node leads, and says who does. */
+/**
+ * Handles requests from other nodes. It accepts their commands while this node is the Raft leader,
+ * and otherwise reports which node is.
+ */
 final class LeaderRpcService implements LeaderService {
-    private static final int LONGEST_WAIT_MS = 60_000;
-    private static final int MOST_RESULT_BYTES = 2 << 20;
-    private static final int MOST_CLIENTS = 1000;
+    private static final int MAX_WAIT_MS = 60_000;
+    private static final int MAX_RESULT_BYTES = 2 << 20;
+    private static final int MAX_CLIENTS = 1000;
 
     private final RatisServer server;
     private final LeaderLocator leaders;
@@ -31,7 +34,10 @@ final class LeaderRpcService implements LeaderService {
     private final QuorumCheck contact;
     private final Supplier<MetadataImage> image;
 
-    /** The last call of each sender, the one that was silent longest first; guarded by itself. */
+    /**
+     * The highest call ID of each sender, least recently active sender first. Guarded by its own
+     * monitor.
+     */
     private final Map<UUID, Long> lastCalls = new LinkedHashMap<>();
 
     LeaderRpcService(
@@ -70,12 +76,15 @@ final class LeaderRpcService implements LeaderService {
         return new QuorumReply.Outcomes(outcomes(proposed, commands.timeoutMs()));
     }
 
-    /** Whether a call did not come before, perhaps over a connection that broke. */
+    /**
+     * Records the call, and returns false if it was already received, perhaps over a connection
+     * that then failed.
+     */
     private boolean isNew(UUID client, long callId) {
         synchronized (lastCalls) {
             Long last = lastCalls.remove(client);
             lastCalls.put(client, last == null ? callId : Math.max(last, callId));
-            if (lastCalls.size() > MOST_CLIENTS) {
+            if (lastCalls.size() > MAX_CLIENTS) {
                 lastCalls.remove(lastCalls.keySet().iterator().next());
             }
             return last == null || last < callId;
@@ -127,7 +136,7 @@ final class LeaderRpcService implements LeaderService {
             CommandOutcome outcome = outcome(each, deadlineNanos - System.nanoTime());
             if (outcome instanceof CommandOutcome.Applied(long index, var result)) {
                 bytes += result.size();
-                if (bytes > MOST_RESULT_BYTES) {
+                if (bytes > MAX_RESULT_BYTES) {
                     outcome = new CommandOutcome.Unknown("the results are too large to return");
                 }
             }
@@ -149,6 +158,6 @@ final class LeaderRpcService implements LeaderService {
     }
 
     private static int bounded(int timeoutMs) {
-        return Math.clamp(timeoutMs, 1, LONGEST_WAIT_MS);
+        return Math.clamp(timeoutMs, 1, MAX_WAIT_MS);
     }
 }

@@ -36,56 +36,66 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds the {@link MetadataMachine} from Ratis' log. Commands are applied, snapshots taken and
- * loaded on Ratis' one updater thread (loading at the start on the starting thread, before it). Who
- * waits for a command is answered right after it was applied.
+ * Applies the Ratis log to the {@link MetadataMachine}. Ratis' single updater thread, the apply
+ * thread, applies commands and takes and loads snapshots. Only the first snapshot is loaded by the
+ * starting thread, before the apply thread runs. A request that waits for a command is completed
+ * right after the command is applied.
  */
 final class MetadataStateMachine extends BaseStateMachine {
-    /** What happens to the log that its owner must know. */
+    /** The callbacks through which the state machine reports to the owner of the log. */
     interface Events {
         /** The entry is committed and about to be applied; on the apply thread. */
         void committed(TermIndex entry);
 
-        /** A new image; on the apply thread. */
+        /** A new image is available; on the apply thread. */
         void applied(MetadataImage image);
 
-        /** A command was applied that {@code client} submitted; on the apply thread. */
+        /** The command of {@code invocation} was applied; on the apply thread. */
         void answered(ClientInvocationId invocation, CommandResult result);
 
-        /** Everything up to that entry is applied, of whatever kind; on the apply thread. */
+        /**
+         * All entries up to {@code to} are applied, whether commands or not; on the apply thread.
+         */
         void advanced(TermIndex to);
 
-        /** Everything up to that entry came with a snapshot; on the apply thread. */
+        /** All entries up to {@code to} were loaded from a snapshot; on the apply thread. */
         void skipped(TermIndex to);
 
-        /** The proposal that {@code request} carries the command of, when it is of this life. */
+        /**
+         * The proposal whose command {@code request} carries, if this instance of the log created
+         * it.
+         */
         Optional<Proposal> proposalOf(RaftClientRequest request);
 
-        /** The present term of this node. */
+        /** The current term of this node. */
         long term();
 
-        /** A hash is due to be told to the others; on the apply thread. */
+        /**
+         * The image's hash should be sent to the other nodes for comparison; on the apply thread.
+         */
         void comparisonDue(MetadataCommand.CompareImage comparison);
 
-        /** So much has changed that a start should not have to replay it; on the apply thread. */
+        /**
+         * A snapshot is due, so that a restart need not replay many changes; on the apply thread.
+         */
         void snapshotDue();
 
-        /** Another leader, or this node leads or does not; with Ratis' locks held. */
+        /** The leader or this node's role has changed; called with Ratis' locks held. */
         void leadershipChanged();
 
-        /** This node leads and has applied all that was committed before. */
+        /** This node is the leader and has applied all previously committed entries. */
         void leaderReady();
 
         /** The log cannot be written any more. */
         void logFailed(Throwable cause);
 
-        /** No command will be applied any more, for {@code cause}. */
+        /** The state machine has failed with {@code cause}, and applies no more commands. */
         void broken(Throwable cause);
 
-        /** The others have taken this node out of the quorum; the machine was closed for that. */
+        /** This node was removed from the quorum, and the state machine was closed as a result. */
         void removed();
 
-        /** The machine was closed, as asked or not. */
+        /** The state machine was closed, whether or not the owner requested it. */
         void closed();
     }
 
@@ -94,8 +104,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     static final int ENTRIES_BETWEEN_ATTEMPTS = 500;
 
     /**
-     * Ratis counts entries, but one entry may change every partition, as each start of a broker
-     * does.
+     * The number of metadata records after which a snapshot is due. Ratis counts only entries, but
+     * one entry may change every partition, as each start of a broker does.
      */
     static final int RECORDS_BETWEEN_SNAPSHOTS = 5000;
 
@@ -108,7 +118,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private @Nullable IllegalStateException failure;
 
     /**
-     * @param quorum kept up to date from the start of the server on
+     * @param quorum the quorum files, which are kept up to date once the server has started
      */
     MetadataStateMachine(Events events, QuorumFiles quorum) {
         this.events = events;
@@ -118,7 +128,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
             throws IOException {
-        // Ratis asserts the life cycle's states but leaves moving through them to us.
+        // Ratis asserts the life cycle states, but the state machine must make the transitions.
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -130,7 +140,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    /** Before another node's snapshot replaces ours. */
+    /** Called before another node's snapshot replaces the local state. */
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -152,8 +162,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * With Ratis' locks held: the term does not change until the command is in the log. A command
-     * that was meant for an earlier leadership of this node must not get into this one's.
+     * Rejects a command that was proposed in an earlier term of this node's leadership. Ratis holds
+     * its locks during this call, so the term cannot change until the command is in the log.
      */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction)
@@ -166,8 +176,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Never throws: a Ratis that is closed while it handles that waits for a day. After a failure
-     * the machine stands still instead, and takes no snapshot any more, until the process ends.
+     * Applies one command. Never throws, because Ratis hangs for a day if it is closed while it
+     * handles such an exception. After a failure, the state machine instead applies no more
+     * commands and takes no more snapshots until the process ends.
      */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
@@ -201,7 +212,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    /** An entry that is no command was applied. */
+    /** Called when an entry that is not a command was applied. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         events.committed(TermIndex.valueOf(term, index));
@@ -225,8 +236,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Taken when Ratis finds it due, which after a failure is after every command: a disk that is
-     * full is left alone for a while instead. The log keeps everything meanwhile.
+     * Takes a snapshot when Ratis considers one due. After a failed snapshot, Ratis calls this for
+     * every command, so the next attempt is delayed to spare a full disk. The log retains all
+     * entries in the meantime.
      */
     @Override
     public long takeSnapshot() {

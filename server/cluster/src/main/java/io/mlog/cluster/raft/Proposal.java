@@ -8,19 +8,19 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * A command that this node, as leader, was asked to put into the log. Completes once; what comes
- * first decides. Any thread.
+ * A command that this node, as the Raft leader, is to append to the log. It completes once, with
+ * the first outcome. Thread-safe.
  *
- * <p>It is appended in {@code term} only. Whether it was, decides what a failure means: a command
- * that reached the log may be committed by a later leader.
+ * <p>The command is appended only in {@code term}. The meaning of a failure depends on whether it
+ * was appended, because a later leader may commit a command that reached the log.
  */
 final class Proposal {
-    /** What a proposal came to. */
+    /** The outcome of a proposal. */
     sealed interface Settled {
-        /** Applied here. */
+        /** The command was applied on this node. */
         record Applied(long index, CommandResult result) implements Settled {}
 
-        /** Not applied here, or not yet. */
+        /** The command was not applied on this node, or not yet. */
         record Otherwise(CommandOutcome outcome) implements Settled {}
     }
 
@@ -32,13 +32,16 @@ final class Proposal {
         this.term = term;
     }
 
-    /** One whose first proposal tells what becomes of the command. */
+    /**
+     * Returns a completed proposal for a duplicate command. The first proposal decides the
+     * command's outcome.
+     */
     static Proposal cameBefore() {
-        Proposal again = new Proposal(0);
-        again.settled.complete(
+        Proposal duplicate = new Proposal(0);
+        duplicate.settled.complete(
                 new Settled.Otherwise(
                         new CommandOutcome.Unknown("the command was already received")));
-        return again;
+        return duplicate;
     }
 
     CompletableFuture<Settled> settled() {
@@ -46,16 +49,16 @@ final class Proposal {
     }
 
     /**
-     * About to be appended in {@code present}.
+     * Called just before the command is appended in {@code currentTerm}.
      *
-     * @return whether it may
+     * @return whether the command may be appended
      */
-    boolean append(long present) {
-        appended = present == term;
+    boolean append(long currentTerm) {
+        appended = currentTerm == term;
         return appended;
     }
 
-    /** Whether it has reached the log, so that it may happen whatever fails afterwards. */
+    /** Whether the command has reached the log, and so may be committed despite a later failure. */
     boolean isAppended() {
         return appended;
     }
@@ -64,7 +67,7 @@ final class Proposal {
         settled.complete(new Settled.Applied(index, result));
     }
 
-    /** It failed in a way that may pass. */
+    /** Completes the proposal with a transient failure. */
     void failed(String reason) {
         settled.complete(
                 new Settled.Otherwise(
@@ -73,12 +76,12 @@ final class Proposal {
                                 : new CommandOutcome.Untaken(reason)));
     }
 
-    /** It failed for good. */
-    void refused(ErrorCode code, String sentence) {
-        settled.complete(new Settled.Otherwise(new CommandOutcome.Refused(code, sentence)));
+    /** Completes the proposal with an error that is returned to the caller without a retry. */
+    void refused(ErrorCode code, String message) {
+        settled.complete(new Settled.Otherwise(new CommandOutcome.Refused(code, message)));
     }
 
-    /** What another node is told of it. */
+    /** Converts the outcome for the response to the node that forwarded the command. */
     static CommandOutcome toOutcome(Settled settled) {
         return switch (settled) {
             case Settled.Applied(long index, CommandResult result) ->

@@ -19,34 +19,34 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts commands into the log of this node while it leads: its own, and those that other nodes hand
- * over. At most a fixed number wait at once. Any thread.
+ * Appends commands to this node's log while it is the Raft leader: both its own commands and those
+ * that other nodes forward. The number of pending proposals is bounded. Thread-safe.
  */
 final class Proposals {
     private final RatisServer server;
-    private final int most;
+    private final int maxPending;
     private final AtomicInteger count = new AtomicInteger();
     private final Map<ClientInvocationId, Proposal> open = new ConcurrentHashMap<>();
     private volatile @Nullable Throwable logFailure;
     private volatile @Nullable AdmissionQueue admissions;
 
     /**
-     * @param most commands that may wait at once
+     * @param maxPending the maximum number of pending proposals
      */
-    Proposals(RatisServer server, int most) {
+    Proposals(RatisServer server, int maxPending) {
         this.server = server;
-        this.most = most;
+        this.maxPending = maxPending;
     }
 
     /**
-     * Puts a command into the log, when this node leads in {@code term} as it is appended. Blocks
-     * while Ratis takes it, not until it is committed.
+     * Appends a command to the log, provided that this node is the leader in {@code term} at the
+     * time of the append. Blocks until Ratis has accepted the command, not until it is committed.
      *
      * @param id never used for another command
      */
     Proposal propose(ClientInvocationId id, long term, ByteString command) {
         Proposal proposal = new Proposal(term);
-        if (count.incrementAndGet() > most) {
+        if (count.incrementAndGet() > maxPending) {
             count.decrementAndGet();
             proposal.refused(ErrorCode.NOT_READY, tooMany());
             return proposal;
@@ -60,14 +60,14 @@ final class Proposals {
         AdmissionQueue checked = admissions;
         MetadataCommand decoded = checked == null ? null : decode(command);
         if (checked != null && decoded != null && CommandAdmission.appliesTo(decoded)) {
-            checked.add(decoded, proposal, () -> handOver(id, command, proposal));
+            checked.add(decoded, proposal, () -> submitToRatis(id, command, proposal));
         } else {
-            handOver(id, command, proposal);
+            submitToRatis(id, command, proposal);
         }
         return proposal;
     }
 
-    /** Null for a command of a newer release, which is left to the state machine. */
+    /** Returns null for a command of a newer release, which is left to the state machine. */
     private static @Nullable MetadataCommand decode(ByteString command) {
         try {
             return CommandCodec.decode(command.asReadOnlyByteBuffer());
@@ -81,17 +81,18 @@ final class Proposals {
         admissions = queue;
     }
 
-    /** The proposal that {@code request} carries the command of. */
+    /** The proposal whose command {@code request} carries. */
     Optional<Proposal> of(RaftClientRequest request) {
         return Optional.ofNullable(open.get(ClientInvocationId.valueOf(request)));
     }
 
     /**
-     * The log cannot be written any more: Ratis leaves those that wait for it without an answer.
+     * Fails the pending proposals when the log can no longer be written, because Ratis never
+     * completes them.
      */
     void logFailed(Throwable cause) {
         logFailure = cause;
-        open.values().forEach(proposal -> notTaken(proposal, cause));
+        open.values().forEach(proposal -> failProposal(proposal, cause));
     }
 
     /** Why the log cannot be written. */
@@ -99,16 +100,16 @@ final class Proposals {
         return Optional.ofNullable(logFailure);
     }
 
-    /** Nothing will be applied here any more. */
+    /** Fails the pending proposals, because this node will apply no more commands. */
     void close(String reason) {
         open.values().forEach(proposal -> proposal.failed(reason));
     }
 
     private String tooMany() {
-        return "too many metadata changes are pending (the limit is %d); try again".formatted(most);
+        return "too many metadata changes are pending (the limit is %d); try again".formatted(maxPending);
     }
 
-    private void handOver(ClientInvocationId id, ByteString command, Proposal proposal) {
+    private void submitToRatis(ClientInvocationId id, ByteString command, Proposal proposal) {
         try {
             server.submit(
                             server.request(id, RaftClientRequest.writeRequestType())
@@ -116,27 +117,30 @@ final class Proposals {
                                     .build())
                     .whenComplete((reply, failure) -> replied(proposal, reply, failure));
         } catch (IOException | RuntimeException e) {
-            notTaken(proposal, e);
+            failProposal(proposal, e);
         }
     }
 
-    /** A command that was applied here has been answered by then; what is left are failures. */
+    /**
+     * Handles Ratis' reply. A command that was applied locally is already complete, so only
+     * failures remain.
+     */
     private void replied(
             Proposal proposal, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (proposal.settled().isDone()) {
             return;
         }
-        NotLeaderException elsewhere = reply == null ? null : reply.getNotLeaderException();
-        if (elsewhere != null) {
+        NotLeaderException notLeader = reply == null ? null : reply.getNotLeaderException();
+        if (notLeader != null) {
             proposal.failed("this broker is not the controller");
         } else if (reply != null && reply.getLeaderNotReadyException() != null) {
             proposal.failed("this broker has only just become the controller");
         } else {
-            notTaken(proposal, reply == null ? failure : reply.getException());
+            failProposal(proposal, reply == null ? failure : reply.getException());
         }
     }
 
-    private void notTaken(Proposal proposal, @Nullable Throwable cause) {
+    private void failProposal(Proposal proposal, @Nullable Throwable cause) {
         Throwable failure = logFailure;
         if (failure == null) {
             proposal.failed("the metadata log rejected the change: " + RatisErrors.root(cause));

@@ -56,19 +56,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log on Apache Ratis, and this node's part in the quorum that keeps it. A directory
- * without a log becomes a quorum of this node alone or waits to be added to another, as the
- * settings say; a directory with one goes on where it was, wherever its peers are by now.
+ * The metadata log on Apache Ratis, and this node's membership in the quorum that replicates it. If
+ * the directory has no log, the settings decide whether the node bootstraps a quorum of its own or
+ * waits to be added to an existing one. If the directory has a log, the node resumes from it, even
+ * if the addresses of its peers have changed.
  *
- * <p>Ratis' threads apply and write; callers only hand over. When the log cannot be applied any
- * more, or Ratis closes it unasked, {@code fatal} is told once and the process is expected to end.
- * When it cannot be written (a full disk), every command of this node fails with the reason from
- * then on; images stay readable. {@link ReopeningMetadataLog} begins anew then.
+ * <p>Ratis' threads write and apply entries; callers only submit commands. If the log can no longer
+ * be applied, or Ratis closes it unexpectedly, {@code fatal} is called once and the process is
+ * expected to exit. If the log cannot be written, for example on a full disk, every later command
+ * of this node fails with that reason, but images stay readable. {@link ReopeningMetadataLog} then
+ * reopens the log.
  */
 public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogInstance {
     private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataLog.class);
 
-    private static final int HAND_OVER_MS = 1000;
+    private static final int LEADERSHIP_TRANSFER_MS = 1000;
     private static final int REMOVAL_MS = 5000;
 
     private final RaftSettings settings;
@@ -86,7 +88,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     private final QuorumCheck contact;
     private final CommandSubmitter commands;
     private final ReadBarriers barriers;
-    private final LeaderRpcService answers;
+    private final LeaderRpcService rpcService;
     private final RatisQuorum quorum;
     private final QuorumEvents events;
     private final LeaderWatch watch;
@@ -95,7 +97,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final CompletableFuture<Throwable> unwritable = new CompletableFuture<>();
-    private final AtomicBoolean fatalTold = new AtomicBoolean();
+    private final AtomicBoolean fatalReported = new AtomicBoolean();
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile boolean applying;
@@ -124,15 +126,15 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                         settings.groupDirectory(),
                         stored.isOnlyVoter(settings.self()));
         UUID group = settings.group().getUuid();
-        Wire wire = new Wire();
+        TransportHandler transport = new TransportHandler();
         LostVoters lost = LostVoters.in(settings.directory());
         lines =
                 new PeerLines(
                         () -> lost.removeFrom(addresses.known()),
                         settings.sealing(),
-                        wire::connectionLost);
+                        transport::connectionLost);
         pings = new SocketPings(group, settings.self(), lines);
-        Machine machine = new Machine();
+        StateMachineEvents machine = new StateMachineEvents();
         guard =
                 new VoteGuard(
                         settings.self(),
@@ -152,8 +154,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                                 followers,
                                 pings,
                                 guard,
-                                wire,
-                                wire,
+                                transport,
+                                transport,
                                 RatisProperties.CALL_TIMEOUT_MS,
                                 RatisProperties.VOTE_TIMEOUT_MS),
                         new MetadataStateMachine(machine, quorumFiles));
@@ -172,7 +174,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                         applied,
                         settings.maxPending(),
                         settings.submitTimeoutMs());
-        answers = new LeaderRpcService(server, leaders, proposals, contact, this::image);
+        rpcService = new LeaderRpcService(server, leaders, proposals, contact, this::image);
         quorum = new RatisQuorum(server, followers, lines);
         events = new QuorumEvents(quorum::leadership);
         watch = new LeaderWatch(server, lines);
@@ -180,15 +182,17 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     }
 
     /**
-     * Starts; the log is open when this returns. {@link #barrier} says when it shows what the
-     * others have, {@link #leaderReady} when this node first leads.
+     * Starts the log, which is open when this method returns. {@link #barrier} completes when this
+     * node has caught up with the quorum, and {@link #leaderReady} when it first becomes the
+     * leader.
      *
-     * @param port bound for this node; closed with the log, or when starting fails
-     * @param addresses where other nodes are
-     * @param images told every new image, in order, on the apply thread, which it must not block
-     * @param fatal told why this node's metadata cannot go on, at most once, on any thread
-     * @throws IOException when the directory cannot be read or written, or holds the only voter's
-     *     damaged log; the message names the file
+     * @param port this node's bound port; closed with the log, or when starting fails
+     * @param addresses the addresses of the other nodes
+     * @param images called with every new image, in order, on the apply thread; must not block
+     * @param fatal called at most once, on any thread, when this node's metadata log has failed
+     *     permanently
+     * @throws IOException if the directory cannot be read or written, or if this node is the only
+     *     voter and its log is corrupt; the message names the file
      */
     public static RatisMetadataLog start(
             RaftSettings settings,
@@ -216,7 +220,10 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         return Files.exists(settings.groupDirectory());
     }
 
-    /** Done once this node first leads, having applied everything committed before. */
+    /**
+     * Completes when this node first becomes the leader and has applied all earlier committed
+     * entries.
+     */
     public CompletableFuture<Void> leaderReady() {
         return leaderReady.copy();
     }
@@ -257,7 +264,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
     @Override
     public CompletableFuture<Long> barrier() {
-        // Elections and new members are entries, too, but no commands.
+        // Elections and membership changes are entries but not commands: return a command's index.
         return barriers.barrier().thenApply(entry -> appliedIndex());
     }
 
@@ -275,7 +282,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     public Leadership leadership() {
         QuorumLeadership leadership = quorum.leadership();
         return new Leadership(
-                // Ratis can keep naming the last leader after the majority is gone.
+                // Ratis can keep naming the last leader after the majority is lost.
                 leadership
                         .leader()
                         .filter(_ -> contact.silentMs() < WatchTimes.DEFAULTS.sessionMs())
@@ -300,8 +307,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     }
 
     @Override
-    public CompletableFuture<Void> change(QuorumView present, QuorumChange change) {
-        return quorum.change(present, change);
+    public CompletableFuture<Void> change(QuorumView current, QuorumChange change) {
+        return quorum.change(current, change);
     }
 
     @Override
@@ -335,8 +342,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     }
 
     /**
-     * Lets changes that are under way come to their end, which takes no longer than {@link
-     * RaftSettings#lastCommandsMs}, and hands the leadership over, when another voter can take it.
+     * Waits at most {@link RaftSettings#lastCommandsMs} for pending commands, transfers the
+     * leadership if another voter can take it, and closes the log.
      */
     @Override
     public void close() {
@@ -348,7 +355,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        handOver();
+        resignLeadership();
         closeAll();
         commands.failAll(
                 ErrorCode.NOT_READY, "this broker stopped; the change may still be applied");
@@ -366,7 +373,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         }
     }
 
-    private void handOver() {
+    private void resignLeadership() {
         QuorumView view = quorum.view();
         if (!view.leadership().leading()) {
             return;
@@ -374,14 +381,14 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         Optional<PeerId> successor =
                 view.voters().stream()
                         .filter(voter -> !voter.id().equals(settings.self()))
-                        .filter(voter -> voter.silentMs().orElse(HAND_OVER_MS) < HAND_OVER_MS)
+                        .filter(voter -> voter.silentMs().orElse(LEADERSHIP_TRANSFER_MS) < LEADERSHIP_TRANSFER_MS)
                         .max(Comparator.comparingLong(voter -> voter.matchIndex().orElse(-1)))
                         .map(QuorumMember::id);
         if (successor.isEmpty()) {
             return;
         }
         try {
-            quorum.transferLeadership(successor.get()).get(HAND_OVER_MS, TimeUnit.MILLISECONDS);
+            quorum.transferLeadership(successor.get()).get(LEADERSHIP_TRANSFER_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info(
                     "the controller role was not transferred to {}: {}",
@@ -410,14 +417,14 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         }
     }
 
-    private void tellFatal(Throwable cause) {
-        if (fatalTold.compareAndSet(false, true)) {
+    private void reportFatal(Throwable cause) {
+        if (fatalReported.compareAndSet(false, true)) {
             fatal.accept(cause);
         }
     }
 
-    /** What the wire tells and asks; nothing before the server was started. */
-    private final class Wire implements TransportEvents, LeaderService {
+    /** Receives the transport's events and requests. Not called before the server has started. */
+    private final class TransportHandler implements TransportEvents, LeaderService {
         @Override
         public void leaderHeard(PeerId leader) {
             RatisInternals.takeConfiguredRole(server.division());
@@ -439,32 +446,32 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
         @Override
         public QuorumReply submit(ForwardedCommands forwarded) {
-            return answers.submit(forwarded);
+            return rpcService.submit(forwarded);
         }
 
         @Override
         public QuorumReply catchUp(int timeoutMs) {
-            return answers.catchUp(timeoutMs);
+            return rpcService.catchUp(timeoutMs);
         }
 
         @Override
         public QuorumReply whoLeads() {
-            return answers.whoLeads();
+            return rpcService.whoLeads();
         }
 
         @Override
         public QuorumReply whoIs(String nodeId) {
-            return answers.whoIs(nodeId);
+            return rpcService.whoIs(nodeId);
         }
 
         @Override
         public boolean mayReturn(PeerId peer) {
-            return answers.mayReturn(peer);
+            return rpcService.mayReturn(peer);
         }
     }
 
-    /** What the log tells; nothing before the server was started. */
-    private final class Machine implements MetadataStateMachine.Events {
+    /** Receives the state machine's events. Not called before the server has started. */
+    private final class StateMachineEvents implements MetadataStateMachine.Events {
         void overruled(OverruledException cause) {
             if (unwritable.complete(cause)) {
                 LOG.error("in {}, {}", settings.directory(), cause.getMessage());
@@ -475,7 +482,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         public void committed(TermIndex entry) {
             applying = true;
             guard.committed(entry);
-            // The followers apply a large command at the same time as this node.
+            // Notify the followers now, so that they apply a large command in parallel.
             if (server.info().isLeader()) {
                 followers.tellCommitted(entry.getIndex());
             }
@@ -484,7 +491,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         @Override
         public void applied(MetadataImage next) {
             if (image.level() > 0 && next.level() > image.level()) {
-                // A start knows the level of its snapshot only, until a leader tells it more.
+                // On restart, only the snapshot's metadata version is known until a leader is
+                // heard.
                 snapshots.due();
             }
             image = next;
@@ -526,7 +534,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         @Override
         public void comparisonDue(MetadataCommand.CompareImage comparison) {
             if (server.info().isLeader()) {
-                // Not on the apply thread: handing over may wait for it.
+                // Use another thread, because proposing a command may wait for the apply thread.
                 Thread.startVirtualThread(() -> submit(comparison));
             }
         }
@@ -560,7 +568,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         public void broken(Throwable cause) {
             commands.failAll(
                     ErrorCode.UNKNOWN_SERVER_ERROR, "the metadata log of this broker has failed");
-            tellFatal(cause);
+            reportFatal(cause);
         }
 
         @Override
@@ -570,22 +578,25 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
             events.removed();
         }
 
-        /** Why it was closed is said a moment later, if it is said. */
+        /**
+         * Ratis reports a removal from the quorum only after the close, so this waits for that
+         * report before it treats the close as a failure.
+         */
         @Override
         public void closed() {
             if (!closing.get()) {
                 removed.copy()
                         .orTimeout(REMOVAL_MS, TimeUnit.MILLISECONDS)
-                        .exceptionally(unsaid -> {
-                            closedUnasked();
+                        .exceptionally(timeout -> {
+                            closedUnexpectedly();
                             return null;
                         });
             }
         }
 
-        private void closedUnasked() {
+        private void closedUnexpectedly() {
             if (!closing.get()) {
-                tellFatal(
+                reportFatal(
                         new IllegalStateException(
                                 "the metadata log in %s was closed unexpectedly"
                                         .formatted(settings.directory())));
