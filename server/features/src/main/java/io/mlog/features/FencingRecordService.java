@@ -29,23 +29,23 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * Refuses to write while this broker is cut off from the metadata or from its disk: other brokers
- * may lead its partitions by now. Requests that wait for other replicas are refused then, too, as
- * on a leader that was replaced: their clients should go to the new leader at once, and not wait
- * here for their timeout. Reads continue, since records below the high watermark stay valid. Any
- * thread.
+ * Rejects writes while this broker is isolated from the metadata quorum or cannot use its disk,
+ * because other brokers may lead its partitions by now. Produce requests that wait for other
+ * replicas then fail too, as on a leader that was replaced, so that their clients move to the new
+ * leader immediately instead of waiting for their timeout. Reads continue, because records below
+ * the high watermark stay valid. Thread-safe.
  *
- * <p>It knows the waiting requests itself and does not ask the partitions for them: while the disk
- * is stalled an append may hold a partition's lock for as long, and its clients must be answered
- * all the same.
+ * <p>This class tracks the waiting requests itself instead of getting them from the partitions.
+ * While the disk is stalled, an append may hold a partition's lock for the whole stall, and the
+ * partition's clients must still get a response.
  */
 public final class FencingRecordService implements RecordService {
     private final RecordService records;
-    private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, WaitingProduce> waiting = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
-    private volatile Map<From, Cut> cuts = Map.of(); // replaced while the monitor is held
+    private volatile Map<From, Fence> fences = Map.of(); // replaced while the monitor is held
 
-    /** The causes of being cut off. */
+    /** The causes for which writes are fenced. */
     public enum From {
         METADATA,
         DISK,
@@ -55,69 +55,69 @@ public final class FencingRecordService implements RecordService {
         RESTORE
     }
 
-    /** The partitions that other brokers may lead, and why writes to them are refused here. */
-    private record Cut(Predicate<TopicPartition> partitions, String reason) {}
+    /** The partitions that other brokers may lead, and why writes to them are rejected here. */
+    private record Fence(Predicate<TopicPartition> partitions, String reason) {}
 
-    /** Passes everything on to {@code records} until {@link #cutOff}. */
+    /** Delegates every call to {@code records} until {@link #cutOff} is called. */
     public FencingRecordService(RecordService records) {
         this.records = records;
     }
 
     /**
-     * Refuses writes from now on, and ends waiting ones, the oldest first; clients get {@code
-     * reason}. Some of the waiting records may be committed all the same, if the other replicas
-     * have them.
+     * Rejects writes from now on, and fails the waiting ones, oldest first. Clients get {@code
+     * reason} as the error message. Some of the waiting records may still be committed, if the
+     * other replicas have them.
      *
-     * @param partitions partitions that another broker may lead; a request with any of them is
-     *     refused
+     * @param partitions the partitions that another broker may lead; a request with any of them is
+     *     rejected
      */
-    public void cutOff(From what, Predicate<TopicPartition> partitions, String reason) {
-        change(next -> next.put(what, new Cut(partitions, reason)));
+    public void cutOff(From cause, Predicate<TopicPartition> partitions, String reason) {
+        change(next -> next.put(cause, new Fence(partitions, reason)));
         new TreeMap<>(waiting)
                 .values()
                 .forEach(request ->
-                        why(request.partitions).ifPresent(refusal -> request.refuse(refusal)));
+                        fenceReason(request.partitions).ifPresent(message -> request.reject(message)));
     }
 
     /** Accepts writes again, unless another cause remains. */
-    public void rejoined(From what) {
-        change(next -> next.remove(what));
+    public void rejoined(From cause) {
+        change(next -> next.remove(cause));
     }
 
-    private synchronized void change(Consumer<Map<From, Cut>> change) {
-        Map<From, Cut> next = new EnumMap<>(From.class);
-        next.putAll(cuts);
+    private synchronized void change(Consumer<Map<From, Fence>> change) {
+        Map<From, Fence> next = new EnumMap<>(From.class);
+        next.putAll(fences);
         change.accept(next);
-        cuts = next;
+        fences = next;
     }
 
-    /** Whether this broker is cut off for that cause. */
-    public boolean isCutOff(From what) {
-        return cuts.containsKey(what);
+    /** Whether writes are fenced for that cause. */
+    public boolean isCutOff(From cause) {
+        return fences.containsKey(cause);
     }
 
-    private Optional<String> why(List<TopicPartition> partitions) {
-        return cuts.values().stream()
-                .filter(cut -> partitions.stream().anyMatch(cut.partitions))
-                .map(Cut::reason)
+    private Optional<String> fenceReason(List<TopicPartition> partitions) {
+        return fences.values().stream()
+                .filter(fence -> partitions.stream().anyMatch(fence.partitions))
+                .map(Fence::reason)
                 .findFirst();
     }
 
     @Override
     public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
-        Consumer<List<PartitionProduced>> answer =
+        Consumer<List<PartitionProduced>> callback =
                 command.acks() == Acks.ALL ? waitingFor(command, done) : done;
-        Optional<String> refusal = cuts.isEmpty() ? Optional.empty() : why(partitions(command));
-        if (refusal.isEmpty()) {
-            records.produce(command, answer);
+        Optional<String> rejection = fences.isEmpty() ? Optional.empty() : fenceReason(partitions(command));
+        if (rejection.isEmpty()) {
+            records.produce(command, callback);
         } else {
-            answer.accept(refusals(partitions(command), refusal.get()));
+            callback.accept(errorResults(partitions(command), rejection.get()));
         }
     }
 
-    /** Registered before the check for a cut, so that a later cut finds the request. */
-    private Waiting waitingFor(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
-        Waiting request = new Waiting(requests.incrementAndGet(), partitions(command), done);
+    /** Registers the request before the fences are checked, so that a later fence finds it. */
+    private WaitingProduce waitingFor(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
+        WaitingProduce request = new WaitingProduce(requests.incrementAndGet(), partitions(command), done);
         waiting.put(request.number, request);
         return request;
     }
@@ -128,20 +128,20 @@ public final class FencingRecordService implements RecordService {
                 .toList();
     }
 
-    private static List<PartitionProduced> refusals(List<TopicPartition> partitions, String why) {
+    private static List<PartitionProduced> errorResults(List<TopicPartition> partitions, String reason) {
         return partitions.stream()
-                .map(partition -> PartitionProduced.refused(partition, ErrorCode.NOT_LEADER, why))
+                .map(partition -> PartitionProduced.refused(partition, ErrorCode.NOT_LEADER, reason))
                 .toList();
     }
 
-    /** A request that waits for other replicas; answered once: the first answer counts. */
-    private final class Waiting implements Consumer<List<PartitionProduced>> {
+    /** A request that waits for other replicas. It completes once, with the first result. */
+    private final class WaitingProduce implements Consumer<List<PartitionProduced>> {
         private final long number;
         private final List<TopicPartition> partitions;
         private final Consumer<List<PartitionProduced>> done;
-        private final AtomicBoolean answered = new AtomicBoolean();
+        private final AtomicBoolean completed = new AtomicBoolean();
 
-        Waiting(
+        WaitingProduce(
                 long number,
                 List<TopicPartition> partitions,
                 Consumer<List<PartitionProduced>> done) {
@@ -152,14 +152,14 @@ public final class FencingRecordService implements RecordService {
 
         @Override
         public void accept(List<PartitionProduced> outcome) {
-            if (answered.compareAndSet(false, true)) {
+            if (completed.compareAndSet(false, true)) {
                 waiting.remove(number);
                 done.accept(outcome);
             }
         }
 
-        void refuse(String why) {
-            accept(refusals(partitions, why));
+        void reject(String reason) {
+            accept(errorResults(partitions, reason));
         }
     }
 

@@ -79,9 +79,9 @@ import org.apache.kafka.common.protocol.Readable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kafka protocol of one broker: one request frame in, one reply out. Thread-safe; no state
- * except fetch and share sessions. It does not order replies: the listener sends each connection
- * its answers in the order of the requests.
+ * Serves the Kafka protocol for one broker: it takes a request frame and produces one reply.
+ * Thread-safe; its only state is the fetch and share sessions. It does not order replies: the
+ * listener sends the responses of each connection in request order.
  */
 public final class KafkaApi {
     private static final int KEY_VERSION_AND_CORRELATION_ID_BYTES = 8;
@@ -193,15 +193,16 @@ public final class KafkaApi {
     }
 
     /**
-     * Answers one request. Never throws because of a client's input.
+     * Handles one request. Never throws because of a client's input.
      *
-     * @param request one frame without its 4 length bytes, from position to limit, big-endian; heap
-     *     or direct, writable (base offsets are assigned in place), used until this returns
-     * @param reply called exactly once, on this thread or another (which must not be blocked).
-     *     After {@code cancel} it is not called, or called with a reply that must be released. It
-     *     is not called for a {@linkplain KafkaConnection#postpone postponed} request
-     * @return to be cancelled when the connection closes before the reply; a listener keeps it with
-     *     the place that the reply will take, and drops both together
+     * @param request one frame without its 4 length bytes, from position to limit, big-endian. It
+     *     may be a heap or direct buffer, must be writable because base offsets are assigned in
+     *     place, and is used only until this method returns.
+     * @param reply called exactly once, on this thread or another, which it must not block. After
+     *     {@code cancel} it is either not called, or called with a reply that must be released. It
+     *     is not called for a {@linkplain KafkaConnection#postpone postponed} request.
+     * @return a handle to cancel if the connection closes before the reply. The listener keeps it
+     *     with the reply's slot in the response queue, and drops both together.
      */
     public WaitingFetch handle(
             ByteBuffer request, KafkaConnection connection, Consumer<KafkaReply> reply) {
@@ -213,11 +214,11 @@ public final class KafkaApi {
     }
 
     /**
-     * Refuses a request that is too long to be taken, so that the client learns why.
+     * Rejects a request that is too large to be read, so that the client learns why.
      *
      * @param beginning the first bytes of the frame, as for {@link #handle}
-     * @param why for people
-     * @param reply called exactly once, before this returns
+     * @param why a human-readable reason
+     * @param reply called exactly once, before this method returns
      */
     public void refuse(
             ByteBuffer beginning,
@@ -241,7 +242,7 @@ public final class KafkaApi {
                 });
     }
 
-    /** What is done with a request of a known API and version. */
+    /** The action to run for a request of a supported API and version. */
     private interface Step {
         void run(ApiHandler<?> handler, ByteBuffer request, Call call);
     }
@@ -257,19 +258,19 @@ public final class KafkaApi {
         short version = request.getShort(at + 2);
         ApiHandler<?> handler = key >= 0 && key < handlers.length ? handlers[key] : null;
         if (handler == null) {
-            reply.accept(notOffered(key, version, connection));
+            reply.accept(unsupportedApi(key, version, connection));
             return WaitingFetch.NOT_WAITING;
         }
         Call call =
                 new Call(handler.versions(), version, request.getInt(at + 4), connection, reply);
-        Optional<String> notServed =
-                isBeforeLogin(key)
+        Optional<String> authenticationError =
+                isPreAuthentication(key)
                         ? Optional.empty()
                         : connection.login().refusal(handler.versions().api());
-        if (notServed.isPresent()) {
+        if (authenticationError.isPresent()) {
             identify(handler, request, call);
             call.failed("", ErrorCode.SASL_AUTHENTICATION_FAILED.kafkaCode());
-            call.close(notServed.get());
+            call.close(authenticationError.get());
         } else if (handler.versions().contains(version)) {
             step.run(handler, request, call);
         } else if (handler == apiVersions) {
@@ -285,7 +286,9 @@ public final class KafkaApi {
         return call.waiting();
     }
 
-    /** The supported APIs with their versions, by key: exactly the answer of ApiVersions. */
+    /**
+     * The supported APIs with their versions, ordered by key, exactly as ApiVersions lists them.
+     */
     public Set<ApiVersionRange> advertised() {
         return new LinkedHashSet<>(apiVersions.ranges());
     }
@@ -305,23 +308,23 @@ public final class KafkaApi {
         return sessions.partitions();
     }
 
-    /** Number of fetch sessions that were dropped to make room for others. */
+    /** Number of fetch sessions that were evicted. */
     public long fetchSessionEvictions() {
         return sessions.evictions();
     }
 
-    private static boolean isBeforeLogin(short key) {
+    private static boolean isPreAuthentication(short key) {
         return key == ApiKeys.API_VERSIONS.id
                 || key == ApiKeys.SASL_HANDSHAKE.id
                 || key == ApiKeys.SASL_AUTHENTICATE.id;
     }
 
     /**
-     * The time on the event loop counts against a quota of requests; a login must not wait for
-     * that.
+     * Charges the time on the event loop to the request quota, except for authentication requests,
+     * which must not be throttled.
      */
     private void dispatchMeasured(ApiHandler<?> handler, ByteBuffer request, Call call) {
-        if (call.connection().throttle().isActive() && !isBeforeLogin(handler.versions().key())) {
+        if (call.connection().throttle().isActive() && !isPreAuthentication(handler.versions().key())) {
             call.beginWork();
         }
         dispatch(handler, request, call);
@@ -340,8 +343,8 @@ public final class KafkaApi {
                             limits.maxElements(),
                             handler.maxOfFirstArray());
             readHeader(handler, reader, call);
-            // Until then, the principal and the library are not known.
-            if (!isBeforeLogin(handler.versions().key())) {
+            // The principal and the client software are not known before authentication.
+            if (!isPreAuthentication(handler.versions().key())) {
                 call.identify();
             }
             reader.beginBody();
@@ -386,7 +389,7 @@ public final class KafkaApi {
                         + " is shorter than a Kafka request header");
     }
 
-    private static KafkaReply notOffered(short key, short version, KafkaConnection connection) {
+    private static KafkaReply unsupportedApi(short key, short version, KafkaConnection connection) {
         String api = ApiKeys.hasId(key) ? ApiKeys.forId(key).name : NO_API;
         return new KafkaReply.Close(
                 NO_API, Call.describe(api, key, version, connection) + "this API is not supported");

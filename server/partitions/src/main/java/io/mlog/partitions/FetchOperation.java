@@ -21,19 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One fetch over several partitions: reads them, and when that yields too little waits until any of
- * them advances (Kafka: the fetch purgatory). A partition that had nothing is read again only after
- * it was marked. Guarded by its own monitor, which is held while it calls partitions; partitions
- * never call it under their locks. The answer is delivered outside the monitor.
+ * A fetch of several partitions, like Kafka's DelayedFetch. It reads the partitions and, if they
+ * have too few bytes, waits until any of them advances. A partition without records is read again
+ * only after it was marked as changed. Guarded by its own monitor, which is held while it calls
+ * partitions; partitions never call it under their locks. The response is delivered outside the
+ * monitor.
  */
 final class FetchOperation implements WaitingFetch {
     private static final Logger LOG = LoggerFactory.getLogger(FetchOperation.class);
 
     /**
-     * Most partitions with records to read for which the check of {@link #areRecordsAtHand} asks
-     * the log.
+     * The maximum number of partitions with unread records for which {@link #areRecordsCached}
+     * queries the log.
      */
-    private static final int MOST_ASKED = 64;
+    private static final int MAX_CACHE_CHECKS = 64;
 
     /** A fetch of more partitions counts against the budget while it waits. */
     private static final int UNCOUNTED_PARTITIONS = 16;
@@ -48,7 +49,10 @@ final class FetchOperation implements WaitingFetch {
      */
     private static final long DOWNLOAD_WAIT_MS = 5000;
 
-    /** The reserve for other users is this fraction of the share, and lies above it. */
+    /**
+     * The memory reserve for other users is the share divided by this number, and is additional to
+     * the share.
+     */
     private static final int RESERVE_DIVISOR = 4;
 
     private final HostedPartitions partitions;
@@ -57,7 +61,7 @@ final class FetchOperation implements WaitingFetch {
     private final Timer timer;
     private final Executor scans;
     private final FetchCommand command;
-    private final Consumer<List<PartitionFetched>> answer;
+    private final Consumer<List<PartitionFetched>> responseCallback;
 
     private final List<FetchedPart> parts;
 
@@ -67,7 +71,7 @@ final class FetchOperation implements WaitingFetch {
     private Timer.@Nullable Cancellable timeout;
     private Phase phase = Phase.WAITING;
 
-    /** The phase in which all pending downloads were last looked at. */
+    /** The phase in which all pending downloads were last checked. */
     private Phase downloadsChecked = Phase.WAITING;
 
     /** The number of parts, from the first, whose aborted transactions were found or loaded. */
@@ -98,14 +102,14 @@ final class FetchOperation implements WaitingFetch {
             Timer timer,
             Executor scans,
             FetchCommand command,
-            Consumer<List<PartitionFetched>> answer) {
+            Consumer<List<PartitionFetched>> responseCallback) {
         this.partitions = partitions;
         this.memory = memory;
         this.reserve = reserve;
         this.timer = timer;
         this.scans = scans;
         this.command = command;
-        this.answer = answer;
+        this.responseCallback = responseCallback;
         this.visit = command.visit();
         this.parts = new ArrayList<>(command.partitions().size());
         for (PartitionFetch wanted : command.partitions()) {
@@ -115,25 +119,25 @@ final class FetchOperation implements WaitingFetch {
 
     void start() {
         phase = command.maxWaitMs() <= 0 ? Phase.DOWNLOADING : Phase.WAITING;
-        if (areRecordsAtHand()) {
+        if (areRecordsCached()) {
             attempt(phase, false);
         } else {
-            loadElsewhere();
+            loadInBackground();
         }
     }
 
     /**
-     * Whether the read would probably not wait for the disk. Does not block; a very large fetch
-     * counts as not at hand, since the check would take long, too. The check of a recent tail needs
-     * no system call, so it does not count.
+     * Whether the read would probably not wait for the disk. Does not block. Returns false for a
+     * very large fetch, because the check itself would be slow. A partition that is read from its
+     * recent tail needs no system call for the check, so it does not count toward that limit.
      */
-    private boolean areRecordsAtHand() {
+    private boolean areRecordsCached() {
         long nowMs = timer.nowMs();
-        int asked = 0;
+        int checks = 0;
         for (FetchedPart part : parts) {
             if (part.isBehind()) {
-                asked += part.isInRecentTail(nowMs) ? 0 : 1;
-                if (asked > MOST_ASKED || !part.areRecordsAtHand()) {
+                checks += part.isInRecentTail(nowMs) ? 0 : 1;
+                if (checks > MAX_CACHE_CHECKS || !part.areRecordsAtHand()) {
                     return false;
                 }
             }
@@ -141,7 +145,7 @@ final class FetchOperation implements WaitingFetch {
         return true;
     }
 
-    private void loadElsewhere() {
+    private void loadInBackground() {
         scans.execute(() -> {
             List<FetchedPart> unprepared;
             synchronized (this) {
@@ -163,7 +167,7 @@ final class FetchOperation implements WaitingFetch {
     private void attempt(Phase reached, boolean mayBlock) {
         switch (advance(reached, mayBlock)) {
             case WAIT -> {}
-            case LOAD -> loadElsewhere();
+            case LOAD -> loadInBackground();
             case RESPOND -> {
                 List<PartitionFetched> found = new ArrayList<>(parts.size());
                 for (FetchedPart part : parts) {
@@ -172,7 +176,7 @@ final class FetchOperation implements WaitingFetch {
                 if (mayBlock) {
                     parts.forEach(FetchOperation::load);
                 }
-                answer.accept(found);
+                responseCallback.accept(found);
             }
         }
     }
@@ -185,7 +189,8 @@ final class FetchOperation implements WaitingFetch {
         }
         while (!finished) {
             boolean mayWait = visit == null || visit.takeChanges(this::changed);
-            // Also at the log's end: the thread that wakes this fetch must not wait for the disk.
+            // Load the aborted transactions even at the log end, because the thread that wakes this
+            // fetch must not wait for the disk.
             for (; prepared < parts.size(); prepared++) {
                 if (!mayBlock && parts.get(prepared).lacksTransactions()) {
                     return Next.LOAD;
@@ -205,7 +210,7 @@ final class FetchOperation implements WaitingFetch {
                 finish();
                 return Next.RESPOND;
             } else if (await()) {
-                timePhase();
+                scheduleTimeout();
                 break;
             }
         }
@@ -221,13 +226,13 @@ final class FetchOperation implements WaitingFetch {
     }
 
     private void read() {
-        int left = command.maxBytes();
+        int remainingBytes = command.maxBytes();
         boolean first = true;
         for (FetchedPart part : parts) {
             if (!part.isSettled()) {
-                part.read(left, first);
+                part.read(remainingBytes, first);
                 first = first && part.recordBytes() == 0;
-                left = Math.max(0, left - part.result().records().sizeBytes());
+                remainingBytes = Math.max(0, remainingBytes - part.result().records().sizeBytes());
             }
         }
     }
@@ -258,7 +263,7 @@ final class FetchOperation implements WaitingFetch {
         return parts.stream().anyMatch(part -> part.result().records().sizeBytes() > 0);
     }
 
-    private void timePhase() {
+    private void scheduleTimeout() {
         if (timeout == null) {
             timeout =
                     phase == Phase.WAITING
@@ -268,7 +273,10 @@ final class FetchOperation implements WaitingFetch {
         }
     }
 
-    /** Skips recent records, for which a look into the page cache would cost four system calls. */
+    /**
+     * Loads the part's records into memory. Skips recent records, for which checking the page cache
+     * would cost four system calls.
+     */
     private static void load(FetchedPart part) {
         PartitionFetched found = part.result();
         if (found.records().sizeBytes() == 0 || part.areRecordsAtHand()) {
@@ -324,7 +332,9 @@ final class FetchOperation implements WaitingFetch {
         return visit.await(() -> WakeUps.fetch(() -> attempt(Phase.WAITING, false)));
     }
 
-    /** Makes the results final, and tells the session which partitions its next fetch can skip. */
+    /**
+     * Finalizes the results, and records in the session which partitions its next fetch can skip.
+     */
     private void settle() {
         if (phase == Phase.OVER) {
             parts.forEach(FetchedPart::failDownload);

@@ -32,85 +32,87 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A metadata log that outlives a full disk. Ratis gives a log up for good at the first write that
- * fails; then this closes it, so that others lead on, and opens it anew once there is space.
+ * A metadata log that recovers from a full disk. Ratis abandons a log permanently at the first
+ * failed write. This class then closes the log, so that another node can lead, and reopens it when
+ * there is free space.
  *
  * <table>
  * <caption>States</caption>
- * <tr><th>state</th><th>what callers get</th><th>next</th></tr>
- * <tr><td>open</td><td>what the log gives</td><td>down when it cannot be written, or is
- *     closed</td></tr>
- * <tr><td>down</td><td>what {@link UnwritableMetadataLog} gives</td><td>open when
- *     the reason was a full disk that has space again. Never after another failure: what the disk
- *     holds then is known only to the next start</td></tr>
+ * <tr><th>state</th><th>calls go to</th><th>next state</th></tr>
+ * <tr><td>open</td><td>the log</td><td>down when the log cannot be written, or is closed</td></tr>
+ * <tr><td>down</td><td>{@link UnwritableMetadataLog}</td><td>open when the cause was a full disk
+ *     that has space again. Never after any other failure, because only the next broker start can
+ *     determine what is on the disk</td></tr>
  * </table>
  *
- * <p>An overruled log is opened again at once if nobody listens yet: a broker that is still
- * starting has not acted on the overruled images. Otherwise it stays down.
+ * <p>A log is overruled if the leader's log contradicts its committed entries. An overruled log is
+ * reopened immediately if no listener is registered yet, because a broker that is still starting
+ * has not acted on the overruled images. Otherwise the log stays down.
  *
- * <p>Apart from that, images go forward only: what a log replays that was opened anew is not told
- * again. A thread of its own, which is there only while the log is down, opens it; any thread
- * calls.
+ * <p>Apart from that case, images only move forward: the images that a reopened log replays are not
+ * published again. A dedicated thread, which exists only while the log is down, reopens the log.
+ * Thread-safe.
  */
 public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
-    /** Free space at which the log is opened anew: some segments of it and a snapshot. */
+    /** The free space required to reopen the log: enough for a few segments and a snapshot. */
     static final long LEAST_BYTES = 2 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReopeningMetadataLog.class);
-    private static final long LOOK_EVERY_MS = 500;
-    private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long CHECK_INTERVAL_MS = 500;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** One log from its opening to its end. */
+    /** One instance of the log, from its opening until it fails or is closed. */
     interface MetadataLogInstance extends MetadataLog, MetadataQuorum {
-        /** Done, with the reason, once the log cannot be written any more. */
+        /** Completes with the cause when the log can no longer be written. */
         CompletableFuture<Throwable> unwritable();
     }
 
-    /** Opens the log, each time anew. */
+    /** Opens a new instance of the log on each call. */
     interface Opening {
-        /** Tells each image to {@code images}; fails when the directory cannot be used. */
+        /** Publishes each image to {@code images}. Fails if the directory cannot be used. */
         MetadataLogInstance open(Consumer<MetadataImage> images) throws IOException;
     }
 
     private final PeerId self;
     private final Opening opening;
     private final LongSupplier usableBytes;
-    private final long lookEveryMs;
+    private final long checkIntervalMs;
     private final Consumer<MetadataImage> images;
     private final List<ForwardingListener> listeners = new CopyOnWriteArrayList<>();
     private boolean closed; // guarded by this
     private volatile CommandAdmission admission = CommandAdmission.ALL;
-    private volatile MetadataImage shown = MetadataImage.EMPTY;
-    private volatile MetadataLogInstance present; // written with the monitor held
+    private volatile MetadataImage published = MetadataImage.EMPTY;
+    private volatile MetadataLogInstance current; // written with the monitor held
 
     /**
      * Opens the log.
      *
-     * @param usableBytes what is free where the log is
-     * @param lookEveryMs how often that is looked at while the log is down
-     * @param images told every new image, in order, on the apply thread
+     * @param usableBytes the free space on the log's disk
+     * @param checkIntervalMs how often the free space is checked while the log is down
+     * @param images receives every new image, in order, on the apply thread
      */
     ReopeningMetadataLog(
             PeerId self,
             Opening opening,
             LongSupplier usableBytes,
-            long lookEveryMs,
+            long checkIntervalMs,
             Consumer<MetadataImage> images)
             throws IOException {
         this.self = self;
         this.opening = opening;
         this.usableBytes = usableBytes;
-        this.lookEveryMs = lookEveryMs;
+        this.checkIntervalMs = checkIntervalMs;
         this.images = images;
-        MetadataLogInstance first = opening.open(this::show);
-        present = first;
+        MetadataLogInstance first = opening.open(this::publish);
+        current = first;
         watch(first);
     }
 
     /**
-     * Starts, as {@link RatisMetadataLog#start}.
+     * Starts the log like {@link RatisMetadataLog#start}.
      *
-     * @param port bound for this node; given back and bound again while the log is down
+     * @param port the bound port of this node; released when the log goes down, and bound again to
+     *     reopen it
      */
     public static ReopeningMetadataLog start(
             RaftSettings settings,
@@ -122,29 +124,29 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
         AtomicReference<@Nullable RaftPort> bound = new AtomicReference<>(port);
         return new ReopeningMetadataLog(
                 settings.self(),
-                told -> {
+                imageListener -> {
                     RaftPort first = bound.getAndSet(null);
                     return RatisMetadataLog.start(
                             settings,
                             first == null ? RaftPort.bind(port.address()) : first,
                             addresses,
-                            told,
+                            imageListener,
                             fatal);
                 },
                 () -> settings.directory().toFile().getUsableSpace(),
-                LOOK_EVERY_MS,
+                CHECK_INTERVAL_MS,
                 images);
     }
 
     @Override
     public CompletableFuture<CommandResult> submit(MetadataCommand command) {
-        return ask(instance -> instance.submit(command));
+        return callCurrent(instance -> instance.submit(command));
     }
 
     @Override
     public synchronized void admitBy(CommandAdmission check) {
         admission = check;
-        present.admitBy(check);
+        current.admitBy(check);
     }
 
     @Override
@@ -154,22 +156,22 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
 
     @Override
     public CompletableFuture<Long> barrier() {
-        return ask(MetadataLogInstance::barrier);
+        return callCurrent(MetadataLogInstance::barrier);
     }
 
     @Override
     public MetadataImage image() {
-        return shown;
+        return published;
     }
 
     @Override
     public boolean isApplying() {
-        return present.isApplying();
+        return current.isApplying();
     }
 
     @Override
     public Leadership leadership() {
-        return present.leadership();
+        return current.leadership();
     }
 
     @Override
@@ -179,49 +181,49 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
 
     @Override
     public QuorumLeadership quorumLeadership() {
-        return present.quorumLeadership();
+        return current.quorumLeadership();
     }
 
     @Override
     public QuorumView view() {
-        return present.view();
+        return current.view();
     }
 
     @Override
     public CompletableFuture<Void> change(QuorumView decidedOn, QuorumChange change) {
-        return present.change(decidedOn, change);
+        return current.change(decidedOn, change);
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerId to) {
-        return present.transferLeadership(to);
+        return current.transferLeadership(to);
     }
 
     @Override
     public void listen(QuorumListener listener) {
         ForwardingListener forwarding = new ForwardingListener(listener);
         listeners.add(forwarding);
-        forwarding.listenTo(present);
+        forwarding.listenTo(current);
     }
 
     @Override
     public Pings pings() {
-        return present.pings();
+        return current.pings();
     }
 
     @Override
     public List<String> abstaining() {
-        return present.abstaining();
+        return current.abstaining();
     }
 
     @Override
     public Optional<String> lostEntries() {
-        return present.lostEntries();
+        return current.lostEntries();
     }
 
     @Override
     public long silentMs() {
-        return present.silentMs();
+        return current.silentMs();
     }
 
     @Override
@@ -232,15 +234,15 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
                 return;
             }
             closed = true;
-            last = present;
+            last = current;
             notifyAll();
         }
         last.close();
     }
 
     /** While the broker starts, a call to an overruled log fails so that it is repeated. */
-    private <T> CompletableFuture<T> ask(Function<MetadataLogInstance, CompletableFuture<T>> call) {
-        MetadataLogInstance instance = present;
+    private <T> CompletableFuture<T> callCurrent(Function<MetadataLogInstance, CompletableFuture<T>> call) {
+        MetadataLogInstance instance = current;
         if (!listeners.isEmpty()) {
             return call.apply(instance);
         }
@@ -259,10 +261,13 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
                 ErrorCode.REQUEST_TIMED_OUT, "the overruled metadata log is being replaced");
     }
 
-    /** Apply thread of the present instance; one ends before the next begins. */
-    private void show(MetadataImage image) {
-        if (image.appliedIndex() > shown.appliedIndex()) {
-            shown = image;
+    /**
+     * Runs on the current instance's apply thread, which ends before that of the next instance
+     * starts.
+     */
+    private void publish(MetadataImage image) {
+        if (image.appliedIndex() > published.appliedIndex()) {
+            published = image;
             images.accept(image);
         }
     }
@@ -289,12 +294,12 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             if (closed) {
                 return;
             }
-            present = down;
+            current = down;
         }
         listeners.forEach(listener -> listener.listenTo(down));
         instance.close();
         if (reopens) {
-            shown = MetadataImage.EMPTY;
+            published = MetadataImage.EMPTY;
         }
         if (reopens || RatisErrors.isDiskFull(cause)) {
             openOnceThereIsSpace();
@@ -302,27 +307,27 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     }
 
     private void openOnceThereIsSpace() {
-        long saidNanos = System.nanoTime() - SAY_EVERY_NANOS;
-        while (awaitNextLook()) {
+        long lastLoggedNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
+        while (awaitNextCheck()) {
             if (usableBytes.getAsLong() < LEAST_BYTES) {
                 continue;
             }
             try {
-                resume(opening.open(this::show));
+                resume(opening.open(this::publish));
                 return;
             } catch (IOException e) {
-                if (System.nanoTime() - saidNanos >= SAY_EVERY_NANOS) {
-                    saidNanos = System.nanoTime();
+                if (System.nanoTime() - lastLoggedNanos >= LOG_INTERVAL_NANOS) {
+                    lastLoggedNanos = System.nanoTime();
                     LOG.error("there is enough disk space, but {}", e.getMessage(), e);
                 }
             }
         }
     }
 
-    private synchronized boolean awaitNextLook() {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lookEveryMs);
+    private synchronized boolean awaitNextCheck() {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(checkIntervalMs);
         try {
-            for (long left = lookEveryMs;
+            for (long left = checkIntervalMs;
                     !closed && left > 0;
                     left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())) {
                 wait(left);
@@ -340,7 +345,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             resumed = !closed;
             if (resumed) {
                 next.admitBy(admission);
-                present = next;
+                current = next;
             }
         }
         if (!resumed) {
@@ -352,41 +357,41 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
         watch(next);
     }
 
-    /** A listener, for whom one instance after the other is one log. Guarded by itself. */
+    /** Presents successive instances to a listener as one log. Guarded by its own monitor. */
     private static final class ForwardingListener {
-        private final QuorumListener to;
-        private @Nullable MetadataLogInstance heard;
+        private final QuorumListener delegate;
+        private @Nullable MetadataLogInstance source;
 
-        ForwardingListener(QuorumListener to) {
-            this.to = to;
+        ForwardingListener(QuorumListener delegate) {
+            this.delegate = delegate;
         }
 
         synchronized void listenTo(MetadataLogInstance instance) {
-            if (instance.equals(heard)) {
+            if (instance.equals(source)) {
                 return;
             }
-            heard = instance;
+            source = instance;
             instance.listen(
                     new QuorumListener() {
                         @Override
                         public void leadershipChanged(QuorumLeadership leadership) {
-                            tell(instance, () -> to.leadershipChanged(leadership));
+                            forward(instance, () -> delegate.leadershipChanged(leadership));
                         }
 
                         @Override
                         public void connectionLost(PeerId peer) {
-                            tell(instance, () -> to.connectionLost(peer));
+                            forward(instance, () -> delegate.connectionLost(peer));
                         }
 
                         @Override
                         public void removed() {
-                            tell(instance, to::removed);
+                            forward(instance, delegate::removed);
                         }
                     });
         }
 
-        private synchronized void tell(MetadataLogInstance instance, Runnable event) {
-            if (instance.equals(heard)) {
+        private synchronized void forward(MetadataLogInstance instance, Runnable event) {
+            if (instance.equals(source)) {
                 event.run();
             }
         }

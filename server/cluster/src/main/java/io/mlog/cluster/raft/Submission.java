@@ -9,29 +9,31 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A command of this node on its way through the log. Completes once, with the machine's answer or
- * an {@link MlogException}; the first outcome counts. Guarded by its monitor.
+ * A command that this node has submitted to the metadata log. It completes once, with the state
+ * machine's result or an {@link MlogException}; the first outcome wins. Guarded by its monitor.
  *
  * <table>
- * <caption>Where the command is, until it is done</caption>
- * <tr><td>untaken</td><td>in no log; → taken when it is given to the leader of a term</td></tr>
- * <tr><td>taken</td><td>perhaps in the log; → untaken when the leader says that it is not, or when
- * an entry of a later term was applied: whatever is not applied by then never will be; → unknowable
- * when entries were skipped by a snapshot</td></tr>
- * <tr><td>unknowable</td><td>perhaps in what was skipped: only the leader's answer can tell</td></tr>
+ * <caption>States until the submission completes</caption>
+ * <tr><td>UNSENT</td><td>The command is in no log. It becomes SENT when it is passed to the leader
+ *     of a term.</td></tr>
+ * <tr><td>SENT</td><td>The command may be in the log. It becomes UNSENT when the leader reports
+ *     that it is not, or when an entry of a later term is applied, because a command that is not
+ *     applied by then never will be. It becomes UNKNOWN when a snapshot skips entries.</td></tr>
+ * <tr><td>UNKNOWN</td><td>The command may be among the skipped entries. Only the leader's response
+ *     can determine the outcome.</td></tr>
  * </table>
  */
 final class Submission {
     private enum State {
-        UNTAKEN,
-        TAKEN,
-        UNKNOWABLE
+        UNSENT,
+        SENT,
+        UNKNOWN
     }
 
     private final ByteString command;
     private final long deadlineNanos;
     private final CompletableFuture<CommandResult> result = new CompletableFuture<>();
-    private State state = State.UNTAKEN;
+    private State state = State.UNSENT;
     private long callId;
     private long term;
     private String reason = "no controller is known";
@@ -60,78 +62,78 @@ final class Submission {
     }
 
     /**
-     * About to be given to the leader of a term.
+     * Records that the command is about to be sent to the leader of a term.
      *
-     * @param newCallId never used before
-     * @return false when it is with somebody already, or done
+     * @param newCallId a call ID that was never used before
+     * @return false if the command was already sent, or the submission is complete
      */
-    synchronized boolean take(long newCallId, long leadersTerm) {
-        if (state != State.UNTAKEN || isDone()) {
+    synchronized boolean take(long newCallId, long leaderTerm) {
+        if (state != State.UNSENT || isDone()) {
             return false;
         }
-        state = State.TAKEN;
+        state = State.SENT;
         callId = newCallId;
-        term = leadersTerm;
+        term = leaderTerm;
         return true;
     }
 
     /**
-     * The leader that was given it as {@code givenCallId} certainly did not take it.
+     * Records that the leader definitely did not accept the call {@code sentCallId}.
      *
-     * @return whether it is to be given to another one
+     * @return whether the command must be sent to another leader
      */
-    synchronized boolean untaken(long givenCallId, String why) {
-        if (state == State.UNTAKEN || callId != givenCallId || isDone()) {
+    synchronized boolean untaken(long sentCallId, String why) {
+        if (state == State.UNSENT || callId != sentCallId || isDone()) {
             return false;
         }
-        state = State.UNTAKEN;
+        state = State.UNSENT;
         reason = why;
         return true;
     }
 
     /**
-     * An entry of a later term was applied.
+     * Records that an entry of a later term was applied.
      *
-     * @return the call that was lost with its leader, when it is to be made again
+     * @return the ID of the call that was lost with its leader, if the command must be sent again
      */
     synchronized OptionalLong lost(long laterTerm) {
-        if (state != State.TAKEN || term >= laterTerm || isDone()) {
+        if (state != State.SENT || term >= laterTerm || isDone()) {
             return OptionalLong.empty();
         }
-        state = State.UNTAKEN;
+        state = State.UNSENT;
         reason = "the controller was lost";
         return OptionalLong.of(callId);
     }
 
-    /** Entries of terms up to {@code skippedTerm} were not applied one by one. */
+    /** Records that a snapshot skipped entries of terms up to {@code skippedTerm}. */
     synchronized void skipped(long skippedTerm) {
-        if (state == State.TAKEN && term <= skippedTerm) {
-            state = State.UNKNOWABLE;
+        if (state == State.SENT && term <= skippedTerm) {
+            state = State.UNKNOWN;
         }
     }
 
-    /** Under which call it is known now; empty when nobody has it. */
+    /** The ID of the current call; empty if no leader has the command. */
     synchronized OptionalLong call() {
-        return state == State.UNTAKEN ? OptionalLong.empty() : OptionalLong.of(callId);
+        return state == State.UNSENT ? OptionalLong.empty() : OptionalLong.of(callId);
     }
 
-    void answer(CommandResult answer) {
-        result.complete(answer);
+    void answer(CommandResult response) {
+        result.complete(response);
     }
 
     void fail(ErrorCode code, String message) {
         result.completeExceptionally(new MlogException(code, message));
     }
 
-    /** Its time is over. */
+    /** Fails the submission because its timeout has expired. */
     void expire(int timeoutMs) {
-        boolean untaken;
+        boolean unsent;
         String why;
         synchronized (this) {
-            untaken = state == State.UNTAKEN;
+            unsent = state == State.UNSENT;
             why = reason;
         }
-        if (untaken) {
+        if (unsent) {
             fail(
                     ErrorCode.NOT_CONTROLLER,
                     "no controller accepted the change within %d ms: %s".formatted(timeoutMs, why));

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which decider answers which command. All of this is part of the metadata's format: two nodes must
- * come to the same decision, so a change of any decider is gated by {@link MetadataImage#level}.
+ * Routes each command to its decider. The deciders are part of the metadata format: all nodes must
+ * reach the same decision, so every change to a decider is gated by the metadata version, {@link
+ * MetadataImage#level}.
  */
 final class CommandDispatcher {
     private CommandDispatcher() {}

@@ -13,12 +13,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Chooses the brokers of new partitions from {@link MetadataLevel} 9 on, by the same ranking as the
- * balancer: racks first, then the counts within the topic, then the counts of the whole cluster.
- * Offline brokers, and after them leaving brokers, get a replica only if no other broker is left.
+ * Assigns the replicas of new partitions from metadata version 9 on (see {@link MetadataLevel}). It
+ * ranks brokers as the balancer does: by rack, then by their counts within the topic, then by their
+ * counts in the whole cluster. Offline brokers, and after them brokers that are being
+ * decommissioned, get a replica only if no other broker is left.
  *
- * <p>Every broker must reach the same result, so a change of this class needs a new level. That is
- * why it shares no code with the planner. One use.
+ * <p>Every broker must reach the same result, so a change to this class needs a new metadata
+ * version. That is why it shares no code with the balancer's planner. An instance is used only
+ * once.
  */
 final class EvenPlacement {
     private final List<Candidate> brokers;
@@ -107,7 +109,7 @@ final class EvenPlacement {
         return leader;
     }
 
-    /** Ties go to another broker in each round, so a failed leader's load is shared by many. */
+    /** Breaks ties differently in each round, so that many brokers share a failed leader's load. */
     private Candidate nextFollower(List<Candidate> chosen, int partition) {
         Candidate follower =
                 least(
@@ -121,7 +123,10 @@ final class EvenPlacement {
         return follower;
     }
 
-    /** The last partitions have little choice, which can leave a difference of two. */
+    /**
+     * Moves one follower to a broker with fewer replicas. The last partitions have few brokers to
+     * choose from, which can leave replica counts that differ by two.
+     */
     private boolean improveFollowers(List<Candidate> chosen) {
         for (int i = 1; i < chosen.size(); i++) {
             Candidate from = chosen.get(i);

@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies committed commands: decides each against the current image, replays what was decided and
- * holds the next image. Deterministic: the same commands at the same indexes give the same image on
- * every node. Owned by the apply thread; any thread may use the images it hands out.
+ * The metadata state machine. It decides each committed command against the current image, replays
+ * the resulting records and keeps the new image. It is deterministic: the same commands at the same
+ * indexes give the same image on every node. Owned by the apply thread; any thread may use the
+ * images that it returns.
  *
- * <p>Does not know the log it is fed from. Uses neither clock nor randomness: times and random bits
- * travel in commands.
+ * <p>The machine does not depend on the log that supplies the commands. It uses neither a clock nor
+ * a random source: timestamps and random values are part of the commands.
  */
 public final class MetadataMachine {
     private MetadataImage image;
@@ -37,7 +38,7 @@ public final class MetadataMachine {
         return image;
     }
 
-    /** The number of records that its commands have led to: a measure of their work. */
+    /** The number of records that the applied commands have produced, as a measure of work. */
     public long replayedRecords() {
         return replayedRecords;
     }
@@ -45,8 +46,8 @@ public final class MetadataMachine {
     /**
      * Applies the command committed at {@code index}.
      *
-     * @throws IllegalStateException when {@code index} does not rise, or this node's image is not
-     *     the leader's: the node must stop
+     * @throws IllegalStateException if {@code index} does not increase, or this node's image
+     *     differs from the controller's; the node must then stop
      */
     public CommandResult apply(long index, MetadataCommand command) {
         if (index <= image.appliedIndex()) {
@@ -68,7 +69,7 @@ public final class MetadataMachine {
         return step(image, image.appliedIndex() + 1, command).result();
     }
 
-    /** As the other {@code preview}, and with the check that a controller runs first. */
+    /** Like the other {@code preview}, but includes the admission check of the controller. */
     public static CommandResult preview(
             MetadataImage image, MetadataCommand command, CommandAdmission admission) {
         Step step = step(image, image.appliedIndex() + 1, command);
@@ -78,8 +79,9 @@ public final class MetadataMachine {
     }
 
     /**
-     * The image hash that the leader is to send to the other nodes: set after every {@link
-     * ImageHashes#INTERVAL} commands, until it is taken. Apply thread.
+     * Takes the image hash that the controller must send to the other nodes. A hash becomes due
+     * after every {@link ImageHashes#INTERVAL} commands, and stays due until it is taken. Call it
+     * only on the apply thread.
      */
     public Optional<CompareImage> takeDueComparison() {
         return checkpoints.takeDue();
@@ -95,15 +97,15 @@ public final class MetadataMachine {
                 MetadataImage next = ImageReplay.replay(image, records).stepped(index);
                 yield new Step(next, records, new Done(index, outcome.apply(next)));
             }
-            case Rejected(var refusal) -> new Step(image.stepped(index), List.of(), refusal);
+            case Rejected(var rejection) -> new Step(image.stepped(index), List.of(), rejection);
         };
     }
 
     /**
-     * One application of a command.
+     * The effect of one command.
      *
-     * @param image afterwards
-     * @param records that were replayed
+     * @param image the image after the command
+     * @param records the records that were replayed
      */
     public record Step(MetadataImage image, List<MetadataRecord> records, CommandResult result) {
         public Step {

@@ -19,24 +19,26 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Chooses the brokers of new partitions: the first replicas go round the active brokers from a
- * rotating start; each further one goes to a rack that has none of the partition yet, then to the
- * broker with the fewest replicas, then to the next one round. When more replicas are requested
- * than there are active brokers, the rest is placed by the same rules on brokers that are down, and
- * gets in sync after they come back. One use for one decision.
+ * Assigns the replicas of new partitions. Preferred leaders are assigned round-robin to the active
+ * brokers, from a varying start. For each further replica, it prefers a rack without a replica of
+ * the partition, then the broker with the fewest replicas, then the next broker in round-robin
+ * order. If the replication factor exceeds the number of active brokers, the remaining replicas are
+ * assigned to offline brokers by the same rules, and catch up when those brokers return. An
+ * instance is used for one decision only.
  *
- * <p>From {@link MetadataLevel} 9 on, {@link EvenPlacement} chooses instead.
+ * <p>From metadata version 9 on (see {@link MetadataLevel}), {@link EvenPlacement} assigns the
+ * replicas instead.
  */
 final class ReplicaPlacement {
     private final MetadataImage image;
     private final List<BrokerImage> live;
-    private final List<BrokerImage> away;
+    private final List<BrokerImage> offline;
     private final Map<Integer, Integer> replicaCounts = new HashMap<>();
 
     ReplicaPlacement(MetadataImage image) {
         this.image = image;
         live = brokers(image, BrokerImage::active);
-        away =
+        offline =
                 image.level() < MetadataLevel.REPLICAS_AWAY
                         ? List.of()
                         : brokers(image, broker -> !broker.active());
@@ -53,35 +55,35 @@ final class ReplicaPlacement {
     /** The number of brokers that can take replicas and are not being decommissioned. */
     int stayingBrokers() {
         long leaving = image.brokers().values().stream().filter(BrokerImage::leaving).count();
-        return Math.min(mostReplicas(), live.size() + away.size() - (int) leaving);
+        return Math.min(maxReplicationFactor(), live.size() + offline.size() - (int) leaving);
     }
 
-    /** How many replicas a new partition may have. */
-    private int mostReplicas() {
+    /** The largest replication factor that a new partition may have. */
+    private int maxReplicationFactor() {
         return live.isEmpty()
                 ? 0
-                : Math.min(live.size() + away.size(), MetadataLimits.REPLICAS_OF_PARTITION);
+                : Math.min(live.size() + offline.size(), MetadataLimits.REPLICAS_OF_PARTITION);
     }
 
     /**
-     * Brokers for each of {@code partitions} new partitions.
+     * Returns the replica assignment of each of {@code partitions} new partitions.
      *
      * @param existing the topic's other partitions
-     * @param start where the round of first replicas begins; any number
-     * @throws io.mlog.model.MlogException INVALID_REPLICATION_FACTOR when there are too few brokers
+     * @param start where the round-robin of preferred leaders starts; any number
+     * @throws io.mlog.model.MlogException INVALID_REPLICATION_FACTOR if there are too few brokers
      *     for {@code replicas}, or none is live
      */
     List<List<Integer>> place(
             List<PartitionImage> existing, int partitions, int replicas, int start) {
-        if (replicas < 1 || replicas > mostReplicas()) {
+        if (replicas < 1 || replicas > maxReplicationFactor()) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "replication factor %d is invalid: it must be 1 to %d with %s online%s"
                             .formatted(
                                     replicas,
-                                    mostReplicas(),
+                                    maxReplicationFactor(),
                                     Plural.of(live.size(), "broker"),
-                                    away.isEmpty() ? "" : " and " + away.size() + " offline"));
+                                    offline.isEmpty() ? "" : " and " + offline.size() + " offline"));
         }
         if (image.level() >= MetadataLevel.BALANCING) {
             return new EvenPlacement(image, existing, start).place(partitions, replicas);
@@ -101,10 +103,10 @@ final class ReplicaPlacement {
     private List<Integer> placeOne(int replicas, int first) {
         List<Integer> chosen = new ArrayList<>(replicas);
         Set<String> racks = new HashSet<>();
-        take(live.get(first), chosen, racks);
+        assign(live.get(first), chosen, racks);
         while (chosen.size() < replicas) {
-            List<BrokerImage> brokers = chosen.size() < live.size() ? live : away;
-            take(best(brokers, first, chosen, racks), chosen, racks);
+            List<BrokerImage> brokers = chosen.size() < live.size() ? live : offline;
+            assign(best(brokers, first, chosen, racks), chosen, racks);
         }
         return chosen;
     }
@@ -126,7 +128,7 @@ final class ReplicaPlacement {
         return best;
     }
 
-    private void take(BrokerImage broker, List<Integer> chosen, Set<String> racks) {
+    private void assign(BrokerImage broker, List<Integer> chosen, Set<String> racks) {
         chosen.add(broker.id());
         racks.add(broker.failureDomain());
         count(broker.id());

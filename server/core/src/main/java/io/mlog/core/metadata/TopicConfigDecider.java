@@ -47,17 +47,17 @@ final class TopicConfigDecider {
                         topic.configs().get(TopicConfigs.MIN_INSYNC_REPLICAS),
                         command.configs().get(TopicConfigs.MIN_INSYNC_REPLICAS));
         // An inherited policy is not listed among the topic's own configs, so tools do not send it.
-        Map<String, String> wished = new TreeMap<>(command.configs());
+        Map<String, String> requested = new TreeMap<>(command.configs());
         String inherited = topic.configs().get(TopicConfigs.INHERITED_POLICY);
         if (inherited != null
                 && inherited.equals(topic.configs().get(TopicConfigs.CLEANUP_POLICY))
-                && wished.putIfAbsent(TopicConfigs.CLEANUP_POLICY, inherited) == null) {
-            wished.put(TopicConfigs.INHERITED_POLICY, inherited);
+                && requested.putIfAbsent(TopicConfigs.CLEANUP_POLICY, inherited) == null) {
+            requested.put(TopicConfigs.INHERITED_POLICY, inherited);
         }
-        return change(image, topic, wished, setsMinIsr);
+        return change(image, topic, requested, setsMinIsr);
     }
 
-    /** The configs in canonical spelling, if they fit each other and the topic. */
+    /** Validates the configs against each other and the topic, and returns them normalized. */
     static Map<String, String> checked(
             MetadataImage image, Map<String, String> configs, int replicationFactor) {
         Map<String, String> checked = TopicConfigs.check(configs, image.level());
@@ -75,24 +75,25 @@ final class TopicConfigDecider {
     }
 
     private static void checkLags(Map<String, String> configs) {
-        String least = configs.get(TopicConfigs.MIN_COMPACTION_LAG_MS);
-        String most = configs.get(TopicConfigs.MAX_COMPACTION_LAG_MS);
-        if (least != null && most != null && Long.parseLong(least) > Long.parseLong(most)) {
+        String minLag = configs.get(TopicConfigs.MIN_COMPACTION_LAG_MS);
+        String maxLag = configs.get(TopicConfigs.MAX_COMPACTION_LAG_MS);
+        if (minLag != null && maxLag != null && Long.parseLong(minLag) > Long.parseLong(maxLag)) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
                     "min.compaction.lag.ms is %s, more than max.compaction.lag.ms %s"
-                            .formatted(least, most));
+                            .formatted(minLag, maxLag));
         }
     }
 
     private static Decision change(
-            MetadataImage image, TopicImage topic, Map<String, String> wished, boolean setsMinIsr) {
+            MetadataImage image, TopicImage topic, Map<String, String> requested, boolean setsMinIsr) {
         Map<String, String> before = new TreeMap<>(topic.configs());
-        // Removing a stored compact must not turn on deletion while the default is compact.
+        // Removing the topic's cleanup.policy=compact must not enable deletion while the default
+        // policy is compact.
         Map<String, String> completed =
                 before.containsKey(TopicConfigs.CLEANUP_POLICY)
-                        ? DefaultsDecider.withCleanupPolicy(image, topic.name(), wished)
-                        : wished;
+                        ? DefaultsDecider.withCleanupPolicy(image, topic.name(), requested)
+                        : requested;
         Map<String, String> after = checked(image, completed, fewestReplicas(topic));
         TopicImage changed = topic.withConfigs(after);
         DeletionProtection.checkConfigs(image, topic, changed);
@@ -117,7 +118,8 @@ final class TopicConfigDecider {
     }
 
     /**
-     * For a partition under reassignment, the smaller of the replica counts before and after it.
+     * The smallest replica count of any partition. A partition under reassignment counts with the
+     * smaller of its replica counts before and after the reassignment.
      */
     private static int fewestReplicas(TopicImage topic) {
         int fewest = MetadataLimits.REPLICAS_OF_PARTITION;

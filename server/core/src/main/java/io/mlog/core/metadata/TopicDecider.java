@@ -72,20 +72,21 @@ final class TopicDecider {
     }
 
     /**
-     * Lowers {@code min.insync.replicas} of a topic, unless it or the cluster sets that config, to
-     * the number of replicas that can be in sync now: what can be created can be written.
+     * Lowers {@code min.insync.replicas} of a new topic to the number of replicas that can be in
+     * sync now, so that every topic that can be created also accepts writes. Does nothing if the
+     * topic or the cluster sets that config.
      */
     private static Map<String, String> writable(
             MetadataImage image,
             String topic,
             Map<String, String> configs,
             List<List<Integer>> replicas) {
-        boolean asked =
+        boolean configured =
                 configs.containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)
                         || image.defaultsInEffect()
                                 .of(TopicConfigs.MIN_INSYNC_REPLICAS)
                                 .isPresent();
-        if (image.level() < MetadataLevel.WRITABLE_AT_ONCE || asked || isInternal(image, topic)) {
+        if (image.level() < MetadataLevel.WRITABLE_AT_ONCE || configured || isInternal(image, topic)) {
             return configs;
         }
         int live = Integer.MAX_VALUE;
@@ -127,17 +128,17 @@ final class TopicDecider {
 
     static Decision addPartitions(MetadataImage image, CreatePartitions command) {
         TopicImage topic = existing(image, command.topic());
-        int present = topic.partitions().size();
-        if (command.total() <= present) {
+        int currentCount = topic.partitions().size();
+        if (command.total() <= currentCount) {
             throw new MlogException(
                     ErrorCode.INVALID_PARTITIONS,
                     "topic %s has %s; the partition count can only be increased, but %d was requested"
                             .formatted(
                                     topic.name(),
-                                    Plural.of(present, "partition"),
+                                    Plural.of(currentCount, "partition"),
                                     command.total()));
         }
-        int added = command.total() - present;
+        int added = command.total() - currentCount;
         checkPartitionCount(image, command.total(), added);
         List<List<Integer>> replicas = command.assignments();
         if (replicas.isEmpty()) {
@@ -147,17 +148,17 @@ final class TopicDecider {
                                     topic.partitions(),
                                     added,
                                     topic.replicationFactor(),
-                                    seed(topic.id()) + present);
+                                    seed(topic.id()) + currentCount);
         } else {
             Assignments.check(image, replicas, added, topic.replicationFactor());
         }
         List<MetadataRecord> records = new ArrayList<>(added);
         addPartitionRecords(
-                image, topic.name(), present, replicas, !command.assignments().isEmpty(), records);
+                image, topic.name(), currentCount, replicas, !command.assignments().isEmpty(), records);
         return Decision.acceptTopic(topic.name(), records);
     }
 
-    /** The topic, or UNKNOWN_TOPIC_OR_PARTITION. */
+    /** Returns the topic, or throws UNKNOWN_TOPIC_OR_PARTITION. */
     static TopicImage existing(MetadataImage image, String name) {
         return image.topic(name)
                 .orElseThrow(() ->
@@ -168,17 +169,17 @@ final class TopicDecider {
 
     private static List<List<Integer>> replicasOf(MetadataImage image, CreateTopic command) {
         if (!command.assignments().isEmpty()) {
-            int partitions = asked(command.partitions(), command.assignments().size());
+            int partitions = orDefault(command.partitions(), command.assignments().size());
             checkPartitionCount(image, partitions, partitions);
-            int replicas = asked(command.replicas(), command.assignments().getFirst().size());
+            int replicas = orDefault(command.replicas(), command.assignments().getFirst().size());
             Assignments.check(image, command.assignments(), partitions, replicas);
             return command.assignments();
         }
-        int partitions = asked(command.partitions(), 1);
+        int partitions = orDefault(command.partitions(), 1);
         checkPartitionCount(image, partitions, partitions);
         ReplicaPlacement placement = new ReplicaPlacement(image);
         int replicas =
-                asked(
+                orDefault(
                         command.replicas(),
                         Math.clamp(
                                 placement.stayingBrokers(),
@@ -187,8 +188,8 @@ final class TopicDecider {
         return placement.place(List.of(), partitions, replicas, seed(command.topicId()));
     }
 
-    private static int asked(int number, int otherwise) {
-        return number == MetadataCommand.DEFAULT ? otherwise : number;
+    private static int orDefault(int number, int defaultValue) {
+        return number == MetadataCommand.DEFAULT ? defaultValue : number;
     }
 
     private static int seed(TopicId id) {
@@ -202,12 +203,12 @@ final class TopicDecider {
                     "a topic must have 1 to %d partitions, not %d"
                             .formatted(MetadataLimits.PARTITIONS_OF_TOPIC, ofTopic));
         }
-        int present = image.summary().count();
-        if (present + added > MetadataLimits.PARTITIONS) {
+        int currentCount = image.summary().count();
+        if (currentCount + added > MetadataLimits.PARTITIONS) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
                     "the cluster has %d partitions and the limit is %d, so %d more cannot be added: delete topics first"
-                            .formatted(present, MetadataLimits.PARTITIONS, added));
+                            .formatted(currentCount, MetadataLimits.PARTITIONS, added));
         }
     }
 
@@ -225,7 +226,7 @@ final class TopicDecider {
         // In an undeleted topic, lower epochs mean records from before the deletion.
         int leaderEpoch =
                 image.topic(topic)
-                        .map(present -> image.kept().returned().get(present.id()))
+                        .map(known -> image.kept().returned().get(known.id()))
                         .map(KeptImage.Returned::leaderEpoch)
                         .orElse(0);
         for (int i = 0; i < replicas.size(); i++) {
@@ -246,10 +247,10 @@ final class TopicDecider {
     }
 
     static void requireUnusedName(MetadataImage image, String name) {
-        image.topic(name).ifPresent(TopicDecider::refuseExisting);
+        image.topic(name).ifPresent(TopicDecider::rejectExisting);
     }
 
-    private static void refuseExisting(TopicImage topic) {
+    private static void rejectExisting(TopicImage topic) {
         throw new MlogException(
                 ErrorCode.TOPIC_ALREADY_EXISTS,
                 "topic '%s' already exists, with %s and id %s"
@@ -259,7 +260,10 @@ final class TopicDecider {
                                 topic.id()));
     }
 
-    /** Commands from before share groups are replayed with the rules of their time. */
+    /**
+     * The share state topic is internal only from the metadata version of share groups on, so that
+     * older commands replay with their original result.
+     */
     private static boolean isInternal(MetadataImage image, String topic) {
         return topic.equals(InternalTopics.SHARE_GROUP_STATE)
                 ? image.level() >= MetadataLevel.SHARE_GROUPS

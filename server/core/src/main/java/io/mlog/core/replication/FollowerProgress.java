@@ -4,16 +4,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's knowledge of one follower in its epoch. Owned by {@link LeaderState}.
+ * The state that a leader keeps for one follower during a leader epoch. Owned by {@link
+ * LeaderState}.
  *
- * <p>The maximal ISR consists of the committed ISR, the members proposed on the present partition
- * epoch, and the replicas that were in sync and are still eligible.
+ * <p>The maximal ISR consists of the committed ISR, the members proposed in the current partition
+ * epoch, and the former ISR members that are still eligible.
  */
 final class FollowerProgress {
-    /** In place of a fetch offset: the follower has not fetched in this epoch and boot. */
+    /**
+     * The fetch offset of a follower that has not fetched in this leader epoch and broker
+     * incarnation.
+     */
     static final long UNSEEN = -1;
 
-    /** In place of a boot epoch: the broker may not be in sync now. */
+    /** The broker epoch of a follower whose broker is not live, and so may not be in the ISR. */
     static final long NO_BOOT = -1;
 
     /**
@@ -23,20 +27,20 @@ final class FollowerProgress {
     private static final long RECONNECT_GAP_MS = 2500;
 
     private final int brokerId;
-    private long bootEpoch = NO_BOOT;
+    private long brokerEpoch = NO_BOOT;
     private boolean committed;
     private boolean eligible;
     private boolean proposed;
     private boolean inLastProposal;
     private long fetchOffset = UNSEEN;
     private long logStartOffset;
-    private long seenLogEnd = Long.MAX_VALUE;
-    private long lastCurrentMs;
+    private long lastFetchLeaderLogEndOffset = Long.MAX_VALUE;
+    private long lastCaughtUpMs;
     private long lastHeardMs;
     private long lastRequestMs;
 
-    /** When the follower last made progress, or lacked nothing. */
-    private long lastMovedMs;
+    /** When the follower last made progress, or had all records. */
+    private long lastProgressMs;
 
     private @Nullable IdleFetch idle;
 
@@ -45,9 +49,9 @@ final class FollowerProgress {
 
     FollowerProgress(int brokerId, long nowMs) {
         this.brokerId = brokerId;
-        this.lastCurrentMs = nowMs;
+        this.lastCaughtUpMs = nowMs;
         this.lastHeardMs = nowMs;
-        this.lastMovedMs = nowMs;
+        this.lastProgressMs = nowMs;
     }
 
     int brokerId() {
@@ -75,7 +79,7 @@ final class FollowerProgress {
         return committed || proposed || eligible;
     }
 
-    /** Whether the follower is neither in sync nor proposed to be. */
+    /** Whether the follower is neither in the committed ISR nor proposed for it. */
     boolean isOut() {
         return !committed && !proposed;
     }
@@ -85,30 +89,32 @@ final class FollowerProgress {
     }
 
     IsrMember member() {
-        return new IsrMember(brokerId, bootEpoch);
-    }
-
-    /** Resets the progress for a new boot: it says nothing about the log of another boot. */
-    void boot(long present, long nowMs) {
-        if (present != bootEpoch) {
-            bootEpoch = present;
-            idle = null;
-            fetchOffset = UNSEEN;
-            logStartOffset = 0;
-            seenLogEnd = Long.MAX_VALUE;
-            lastCurrentMs = nowMs;
-            lastHeardMs = nowMs;
-            lastMovedMs = nowMs;
-        }
-    }
-
-    boolean isLive(long boot) {
-        return bootEpoch != NO_BOOT && bootEpoch == boot;
+        return new IsrMember(brokerId, brokerEpoch);
     }
 
     /**
-     * Takes an image with a higher partition epoch, which ends all proposals made on the earlier
-     * one.
+     * Resets the progress if the broker has a new incarnation, because the progress of one
+     * incarnation says nothing about the log of another.
+     */
+    void boot(long currentEpoch, long nowMs) {
+        if (currentEpoch != brokerEpoch) {
+            brokerEpoch = currentEpoch;
+            idle = null;
+            fetchOffset = UNSEEN;
+            logStartOffset = 0;
+            lastFetchLeaderLogEndOffset = Long.MAX_VALUE;
+            lastCaughtUpMs = nowMs;
+            lastHeardMs = nowMs;
+            lastProgressMs = nowMs;
+        }
+    }
+
+    boolean isLive(long epoch) {
+        return brokerEpoch != NO_BOOT && brokerEpoch == epoch;
+    }
+
+    /**
+     * Applies an image with a higher partition epoch, which ends all proposals of earlier epochs.
      */
     void committed(boolean isMember, boolean isEligible) {
         committed = isMember;
@@ -126,17 +132,17 @@ final class FollowerProgress {
         endIdle();
         idle = null;
         if (offset > fetchOffset) {
-            lastMovedMs = nowMs;
+            lastProgressMs = nowMs;
         }
         if (offset != fetchOffset || nowMs - lastRequestMs < RECONNECT_GAP_MS) {
             lastHeardMs = nowMs;
         }
         lastRequestMs = nowMs;
         fetchOffset = offset;
-        if (offset >= logEndOffset - lagRecords || offset >= seenLogEnd) {
-            lastCurrentMs = nowMs;
+        if (offset >= logEndOffset - lagRecords || offset >= lastFetchLeaderLogEndOffset) {
+            lastCaughtUpMs = nowMs;
         }
-        seenLogEnd = logEndOffset;
+        lastFetchLeaderLogEndOffset = logEndOffset;
     }
 
     IdleFetch beginIdle(FetchHeartbeat heartbeat, Runnable ended) {
@@ -146,63 +152,72 @@ final class FollowerProgress {
         return idle;
     }
 
-    /** Whether time changes nothing: the broker is fenced, or an alive session renews its fetch. */
+    /**
+     * Whether the follower needs no ticks: its broker is fenced, or a live session keeps renewing
+     * its idle fetch.
+     */
     boolean rests(Predicate<FetchHeartbeat> alive) {
-        return bootEpoch == NO_BOOT
+        return brokerEpoch == NO_BOOT
                 || (idle != null && !idle.hasEnded() && alive.test(idle.heartbeat()));
     }
 
-    /** Makes the session report its next renewal in full. */
+    /** Ends the idle fetch, so that the session reports its next renewal as a full fetch. */
     void endIdle() {
         if (idle != null) {
             idle.end();
         }
     }
 
-    /** Counts a renewal since the last call, which was {@code elapsedMs} ago. */
+    /**
+     * Counts a renewal of the idle fetch as a fetch, if there was one since the last call, {@code
+     * elapsedMs} ago.
+     */
     void countRenewal(long wallMs, long elapsedMs, long nowMs) {
         long renewedMs = idle == null ? countedRenewalMs : idle.renewedMs();
         if (renewedMs != countedRenewalMs) {
             countedRenewalMs = renewedMs;
             lastHeardMs = nowMs - Math.clamp(wallMs - renewedMs, 0, elapsedMs);
             lastRequestMs = lastHeardMs;
-            lastCurrentMs = lastHeardMs;
-            lastMovedMs = Math.max(lastMovedMs, lastHeardMs);
+            lastCaughtUpMs = lastHeardMs;
+            lastProgressMs = Math.max(lastProgressMs, lastHeardMs);
         }
     }
 
-    /** Whether the follower is in sync and alive, as far as the metadata knows. */
+    /** Whether the follower is in the ISR and its broker is live, according to the metadata. */
     boolean isLiveMember() {
-        return committed && bootEpoch != NO_BOOT;
+        return committed && brokerEpoch != NO_BOOT;
     }
 
-    /** Time since the follower's last request, without those that it repeats after a timeout. */
+    /** The time since the follower's last request, ignoring retries after a timeout. */
     long silentMs(long nowMs) {
         return nowMs - lastHeardMs;
     }
 
-    /** The follower is about to join: from now on it has the lag time to show that it keeps up. */
+    /** Restarts the lag time of a follower that is about to join the ISR. */
     void joins(long nowMs) {
-        lastCurrentMs = nowMs;
+        lastCaughtUpMs = nowMs;
     }
 
     long sinceCurrentMs(long nowMs) {
-        return nowMs - lastCurrentMs;
+        return nowMs - lastCaughtUpMs;
     }
 
-    /** Updates the progress; the leader has everything below {@code safeOffset}. */
+    /**
+     * Resets the stall timer if the follower has reached {@code safeOffset}, the offset below which
+     * the leader's own log has the configured durability.
+     */
     void looked(long safeOffset, long nowMs) {
         if (hasReached(safeOffset)) {
-            lastMovedMs = nowMs;
+            lastProgressMs = nowMs;
         }
     }
 
     /** Whether the follower lacks records and makes no progress, as when it cannot write. */
-    private boolean standsStill(IsrLimits limits, long nowMs) {
-        return nowMs - lastMovedMs > limits.standstillMs();
+    private boolean isStalled(IsrLimits limits, long nowMs) {
+        return nowMs - lastProgressMs > limits.standstillMs();
     }
 
-    /** Whether the follower has everything below {@code offset}. */
+    /** Whether the follower has all records below {@code offset}. */
     boolean hasReached(long offset) {
         return fetchOffset != UNSEEN && fetchOffset >= offset;
     }
@@ -210,21 +225,21 @@ final class FollowerProgress {
     /** Whether the follower should be in the ISR. */
     boolean deserves(long joinOffset, long joinLogStart, IsrLimits limits, long nowMs) {
         boolean keepsUp =
-                nowMs - lastCurrentMs <= limits.lagTimeMs() && !standsStill(limits, nowMs);
-        return bootEpoch != NO_BOOT
+                nowMs - lastCaughtUpMs <= limits.lagTimeMs() && !isStalled(limits, nowMs);
+        return brokerEpoch != NO_BOOT
                 && keepsUp
                 && (committed || (hasReached(joinOffset) && logStartOffset >= joinLogStart));
     }
 
     /**
-     * Whether a follower that is behind may stay when too few members would be left without it: it
-     * makes progress, so the records that wait for it do get committed.
+     * Whether a lagging follower may stay in the ISR if too few members would remain without it. It
+     * may while it makes progress, because the records that wait for it will then be committed.
      */
     boolean catchesUp(long safeOffset, IsrLimits limits, long nowMs) {
         return committed
-                && bootEpoch != NO_BOOT
+                && brokerEpoch != NO_BOOT
                 && fetchOffset != UNSEEN
                 && fetchOffset < safeOffset
-                && !standsStill(limits, nowMs);
+                && !isStalled(limits, nowMs);
     }
 }

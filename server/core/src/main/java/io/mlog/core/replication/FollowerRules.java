@@ -3,40 +3,41 @@ package io.mlog.core.replication;
 import io.mlog.model.OffsetAndEpoch;
 
 /**
- * The follower's side of a partition for one leader epoch: which answers it may use (R6) and where
- * to truncate its log (R5). Never at the high watermark: committed records may lie above it.
+ * The follower's rules for one leader epoch of a partition: which fetch responses it may use (R6)
+ * and where it truncates its log (R5). The follower never truncates to its high watermark, because
+ * committed records may lie above it.
  *
- * @param leaderId broker id of the leader
- * @param leaderEpoch number of its leadership
+ * @param leaderId the broker ID of the leader
+ * @param leaderEpoch the epoch of that leader
  */
 public record FollowerRules(int leaderId, int leaderEpoch) {
     /**
-     * Whether an answer may be used: only while leader, epoch and the log's end are still those of
-     * the request.
+     * Whether a fetch response may be used. The leader, the leader epoch, and the log's end offset
+     * and last epoch must be unchanged since the request was sent.
      *
-     * @param askedLastEpoch leader epoch of the last record when the request was sent
-     * @param lastEpoch leader epoch of the last record now
+     * @param requestLastEpoch the leader epoch of the last record when the request was sent
+     * @param lastEpoch the leader epoch of the last record now
      */
     public boolean takes(
             int askedLeader,
-            int askedEpoch,
-            long askedOffset,
-            int askedLastEpoch,
+            int requestEpoch,
+            long requestOffset,
+            int requestLastEpoch,
             long logEndOffset,
             int lastEpoch) {
         return askedLeader == leaderId
-                && askedEpoch == leaderEpoch
-                && askedOffset == logEndOffset
-                && askedLastEpoch == lastEpoch;
+                && requestEpoch == leaderEpoch
+                && requestOffset == logEndOffset
+                && requestLastEpoch == lastEpoch;
     }
 
     /**
-     * The offset at which a log that differs from the leader's is truncated.
+     * The offset to which a log that diverges from the leader's is truncated.
      *
-     * @param leaderEnd the leader's answer: an epoch of its log and the offset where that ended
-     * @param ownEnd this log's largest epoch at or below that epoch, and where it ended; epoch
-     *     {@link LogComparison#NO_EPOCH} when there is none
-     * @param logStartOffset this log's
+     * @param leaderEnd the diverging epoch from the leader's response, with its end offset
+     * @param ownEnd this log's largest epoch at or below that epoch, with its end offset; the epoch
+     *     is {@link LogComparison#NO_EPOCH} if there is none
+     * @param logStartOffset the start offset of this log
      */
     public static long truncationPoint(
             OffsetAndEpoch leaderEnd, OffsetAndEpoch ownEnd, long logStartOffset) {

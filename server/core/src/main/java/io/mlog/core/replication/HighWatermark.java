@@ -1,19 +1,19 @@
 package io.mlog.core.replication;
 
 /**
- * The high watermark of a replica: the first offset that is not yet known to be committed. It
- * outlives the replica's roles, and moves back only when the log is truncated below it. Owned by
- * the partition's lock.
+ * The high watermark of a replica: the first offset that is not yet known to be committed. It is
+ * kept when the replica changes between leader and follower, and moves back only when the log is
+ * truncated below it. Guarded by the partition's lock.
  */
 public final class HighWatermark {
     /** The failure that an acknowledged record survives. */
     public enum Durability {
         /** Power loss: the record is on disk. */
         GROUP,
-        /** Death of the process: the operating system has the record. */
+        /** A process crash: the operating system has the record. */
         OS;
 
-        /** First offset that is not yet as safe as promised. */
+        /** The first offset that does not yet have this durability. */
         long safeOffset(long flushedOffset, long logEndOffset) {
             if (flushedOffset > logEndOffset) {
                 throw new IllegalStateException(
@@ -26,7 +26,7 @@ public final class HighWatermark {
         }
     }
 
-    /** In place of a high watermark that is not known. */
+    /** The value of a high watermark that is not known. */
     public static final long UNKNOWN = -1;
 
     private long value;
@@ -41,7 +41,7 @@ public final class HighWatermark {
         return value;
     }
 
-    /** Moves up to {@code candidate}, never back; says whether it moved. */
+    /** Advances to {@code candidate} if that is higher, and returns whether the value changed. */
     public boolean raise(long candidate) {
         if (candidate <= value) {
             return false;
@@ -50,7 +50,7 @@ public final class HighWatermark {
         return true;
     }
 
-    /** The log was truncated and ends at {@code logEndOffset} now. */
+    /** Lowers the high watermark if the log was truncated below it, to {@code logEndOffset}. */
     public void truncated(long logEndOffset) {
         value = Math.min(value, logEndOffset);
     }

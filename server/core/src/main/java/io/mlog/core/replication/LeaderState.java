@@ -12,21 +12,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of a partition for one leader epoch: how far each follower has come, how far
- * the high watermark may go (R1, R2), and which in-sync set to wish for (R4). Rules by their
- * numbers are those of the replication design, see {@code docs/internals/replication.md}.
+ * The leader's replication state for one leader epoch of a partition. It tracks the progress of
+ * each follower, advances the high watermark (R1, R2), and decides which ISR to propose (R4). The
+ * rule numbers refer to {@code docs/internals/replication.md}.
  *
- * <p>Events come in by {@link #local}, {@link #fetched}, {@link #changed} and {@link #tick}; the
- * caller then looks at the high watermark and takes the {@link #proposal}. What became of a
- * proposal is learnt from {@link #changed} alone: an image with a higher partition epoch ends every
- * proposal made on a lower one, a refusal or a time-out ends none, since the command may still be
- * applied.
+ * <p>Events arrive through {@link #local}, {@link #fetched}, {@link #changed} and {@link #tick}.
+ * The caller then reads the high watermark and takes the {@link #proposal}. The leader learns the
+ * outcome of a proposal only from {@link #changed}: an image with a higher partition epoch ends
+ * every proposal of a lower epoch. A rejection or a timeout ends no proposal, because the command
+ * may still be applied.
  *
- * <p>Owned by the partition's lock. Allocates nothing unless there is something to propose.
+ * <p>Guarded by the partition's lock. Allocates nothing unless there is an ISR change to propose.
  */
 public final class LeaderState {
-    /** After this time without an image a proposal is made again. */
-    private static final long PROPOSE_AGAIN_MS = 1000;
+    /** A proposal is sent again if no image has ended it within this time. */
+    private static final long PROPOSAL_RETRY_MS = 1000;
 
     private final IsrMember self;
     private final int leaderEpoch;
@@ -41,15 +41,15 @@ public final class LeaderState {
     private long joinLogStart;
     private boolean proposalOpen;
     private long proposedMs;
-    private long earliestHandOverMs;
+    private long earliestResignationMs;
     private Set<Integer> avoided = Set.of();
     private Optional<IsrProposal> toSend = Optional.empty();
 
     /**
-     * Begins the leadership that {@code view} gives to {@code self}.
+     * Begins the leader epoch in which {@code view} names {@code self} as the leader.
      *
-     * @param epochStart the log end offset at this moment
-     * @param highWatermark the replica's, which this leadership raises from now on
+     * @param epochStart the current log end offset
+     * @param highWatermark the replica's high watermark, which this leader advances from now on
      */
     public LeaderState(
             IsrMember self,
@@ -70,58 +70,58 @@ public final class LeaderState {
         this.limits = limits;
         this.time = new MonotonicClock(nowMs, Math.max(1, limits.lagTimeMs() / 2));
         this.view = view;
-        takeIn(view, time.at(nowMs), true);
+        applyView(view, time.at(nowMs), true);
     }
 
-    /** Number of this leadership. */
     public int leaderEpoch() {
         return leaderEpoch;
     }
 
-    /** First offset of this leadership: below it are the records of earlier ones. */
+    /** The start offset of this leader epoch. Records below it are from earlier epochs. */
     public long epochStart() {
         return epochStart;
     }
 
     /**
-     * Whether the high watermark has reached the epoch's start. Until then the leader before may
-     * have exposed a higher one, so this one's is told to nobody (R8).
+     * Whether the high watermark has reached the epoch's start offset. Until then the previous
+     * leader may have exposed a higher value, so this leader does not report its own (R8).
      */
     public boolean settled() {
         return highWatermark.value() >= epochStart;
     }
 
-    /** Whether records can become committed: the committed ISR has its least size (R2). */
+    /** Whether records can be committed: the committed ISR has at least the min ISR size (R2). */
     public boolean enoughReplicas() {
         return enoughReplicas;
     }
 
-    /** Whether there is anybody to wait for. */
+    /** Whether the partition has other replicas to wait for. */
     public boolean hasFollowers() {
         return followers.length > 0;
     }
 
-    /** The metadata that it goes by. */
+    /** The partition metadata that this leader currently uses. */
     public PartitionView view() {
         return view;
     }
 
-    /** The leader's own log was appended to or flushed; the high watermark may follow. */
+    /** Records an append or flush of the leader's own log, which may advance the high watermark. */
     public void local(Durability durability, long flushedOffset, long logEndOffset) {
         safeOffset = durability.safeOffset(flushedOffset, logEndOffset);
         advance();
     }
 
     /**
-     * A follower says that it has everything below {@code fetchOffset}; its log was compared with
-     * the leader's and does not differ below that (R5).
+     * Records a fetch, by which a follower confirms that it has all records below {@code
+     * fetchOffset}. The caller has verified that the logs do not diverge below that offset (R5).
      *
-     * @return whether it counts: only a replica's present, unfenced boot does
+     * @return whether the fetch counts; it does only if it comes from the current, unfenced
+     *     incarnation of a replica's broker
      */
-    public boolean fetched(IsrMember who, long fetchOffset, long logEndOffset, long nowMs) {
-        long now = passTime(nowMs);
-        FollowerProgress follower = find(who.brokerId());
-        if (follower == null || !follower.isLive(who.bootEpoch())) {
+    public boolean fetched(IsrMember replica, long fetchOffset, long logEndOffset, long nowMs) {
+        long now = advanceClock(nowMs);
+        FollowerProgress follower = find(replica.brokerId());
+        if (follower == null || !follower.isLive(replica.bootEpoch())) {
             return false;
         }
         follower.fetched(fetchOffset, logEndOffset, limits.lagRecords(), now);
@@ -136,16 +136,16 @@ public final class LeaderState {
     }
 
     /**
-     * A cheaper way to repeat the follower's last {@link #fetched}; null unless the follower is in
-     * sync and has all records.
+     * Returns an idle fetch, which is a cheaper way to repeat the follower's last {@link #fetched}.
+     * Returns null unless the follower is in the ISR and has all records.
      *
-     * @param ended runs, on any thread, when the fetch ends; see {@link #rests}
+     * @param ended runs, on any thread, when the idle fetch ends; see {@link #rests}
      */
     public @Nullable IdleFetch idleFetch(
-            IsrMember who, long logEndOffset, FetchHeartbeat heartbeat, Runnable ended) {
-        FollowerProgress follower = find(who.brokerId());
+            IsrMember replica, long logEndOffset, FetchHeartbeat heartbeat, Runnable ended) {
+        FollowerProgress follower = find(replica.brokerId());
         return follower != null
-                        && follower.isLive(who.bootEpoch())
+                        && follower.isLive(replica.bootEpoch())
                         && follower.committed()
                         && follower.hasReached(logEndOffset)
                 ? follower.beginIdle(heartbeat, ended)
@@ -156,9 +156,9 @@ public final class LeaderState {
      * A follower reports the log start offset that is durable on its disk (R13). Call it before
      * {@link #fetched} for the same request.
      */
-    public void reportedLogStart(IsrMember who, long logStartOffset) {
-        FollowerProgress follower = find(who.brokerId());
-        if (follower != null && follower.isLive(who.bootEpoch())) {
+    public void reportedLogStart(IsrMember replica, long logStartOffset) {
+        FollowerProgress follower = find(replica.brokerId());
+        if (follower != null && follower.isLive(replica.bootEpoch())) {
             follower.logStartOffset(Math.max(0, logStartOffset));
         }
     }
@@ -208,12 +208,12 @@ public final class LeaderState {
         return follower != null && follower.logStartOffset() <= offset;
     }
 
-    /** Takes the brokers whose disks are slow; see {@link SlowDisks#avoided}. */
+    /** Sets the brokers whose disks are slow; see {@link SlowDisks#avoided}. */
     public void avoid(Set<Integer> brokers) {
         avoided = brokers;
     }
 
-    /** A newer image, of this same leader epoch; an older one is not obeyed. */
+    /** Applies newer metadata of the same leader epoch. An older partition epoch is ignored. */
     public void changed(PartitionView newer, long nowMs) {
         if (newer.leaderEpoch() != leaderEpoch || newer.leader() != self.brokerId()) {
             throw new IllegalStateException(
@@ -227,22 +227,23 @@ public final class LeaderState {
         if (newer.partitionEpoch() < view.partitionEpoch()) {
             return;
         }
-        long now = passTime(nowMs);
-        takeIn(newer, now, newer.partitionEpoch() > view.partitionEpoch());
+        long now = advanceClock(nowMs);
+        applyView(newer, now, newer.partitionEpoch() > view.partitionEpoch());
         advance();
         review(now);
     }
 
     /**
-     * Time has passed: demotes who lags, and repeats a proposal of which nothing was heard.
+     * Proposes to remove lagging followers from the ISR, and repeats a proposal whose outcome is
+     * still unknown.
      *
-     * @param controllerSilentMs for how long this broker has had no contact with a controller
+     * @param controllerSilentMs how long this broker has had no contact with a controller
      */
     public void tick(long controllerSilentMs, long nowMs) {
-        long now = passTime(nowMs);
+        long now = advanceClock(nowMs);
         if (controllerSilentMs > limits.lagTimeMs() / 2) {
             // A resignation would be applied only after the outage, when the followers are back.
-            earliestHandOverMs = now + limits.lagTimeMs();
+            earliestResignationMs = now + limits.lagTimeMs();
         }
         for (FollowerProgress each : followers) {
             each.looked(safeOffset, now);
@@ -251,9 +252,9 @@ public final class LeaderState {
     }
 
     /**
-     * After a {@link #tick}: whether further ticks change nothing until an idle fetch ends, a
-     * session is no longer alive, the controller is silent, or the metadata or the avoided brokers
-     * change.
+     * Whether ticks can be suspended; call it after a {@link #tick}. If so, further ticks change
+     * nothing until an idle fetch ends, a session is no longer alive, the controller is silent, or
+     * the metadata or the avoided brokers change.
      */
     public boolean rests(Predicate<FetchHeartbeat> alive) {
         if (proposalOpen || !avoided.isEmpty()) {
@@ -267,7 +268,7 @@ public final class LeaderState {
         return true;
     }
 
-    /** The proposal to send, once. */
+    /** Takes the ISR proposal to send, if any. Each proposal is returned only once. */
     public Optional<IsrProposal> proposal() {
         Optional<IsrProposal> taken = toSend;
         if (taken
@@ -277,9 +278,9 @@ public final class LeaderState {
         return taken;
     }
 
-    /** What the followers were seen to have, in the order of the replicas. */
+    /** The last known status of each follower, in the order of the replica assignment. */
     public List<FollowerStatus> followers(long nowMs) {
-        long now = passTime(nowMs);
+        long now = advanceClock(nowMs);
         List<FollowerStatus> all = new ArrayList<>(followers.length);
         for (FollowerProgress each : followers) {
             all.add(
@@ -292,8 +293,8 @@ public final class LeaderState {
         return all;
     }
 
-    /** Returns the steady time, after counting the renewals of idle fetches. */
-    private long passTime(long nowMs) {
+    /** Returns the monotonic time, after counting the renewals of idle fetches. */
+    private long advanceClock(long nowMs) {
         long before = time.latest();
         long now = time.at(nowMs);
         for (FollowerProgress each : followers) {
@@ -302,10 +303,10 @@ public final class LeaderState {
         return now;
     }
 
-    private void takeIn(PartitionView newer, long now, boolean newPartitionEpoch) {
+    private void applyView(PartitionView newer, long now, boolean newPartitionEpoch) {
         view = newer;
         enoughReplicas = newer.isr().size() >= newer.minIsr();
-        FollowerProgress[] next = new FollowerProgress[followersOf(newer)];
+        FollowerProgress[] next = new FollowerProgress[followerCount(newer)];
         int i = 0;
         for (int replica : newer.replicas()) {
             if (replica != self.brokerId()) {
@@ -316,8 +317,8 @@ public final class LeaderState {
         followers = next;
         for (FollowerProgress each : followers) {
             each.endIdle();
-            Long boot = newer.liveBoots().get(each.brokerId());
-            each.boot(boot == null ? FollowerProgress.NO_BOOT : boot, now);
+            Long brokerEpoch = newer.liveBoots().get(each.brokerId());
+            each.boot(brokerEpoch == null ? FollowerProgress.NO_BOOT : brokerEpoch, now);
             if (newPartitionEpoch) {
                 each.committed(
                         newer.isr().contains(each.brokerId()),
@@ -330,7 +331,7 @@ public final class LeaderState {
         }
     }
 
-    private int followersOf(PartitionView newer) {
+    private int followerCount(PartitionView newer) {
         return (int) newer.replicas().stream().filter(id -> id != self.brokerId()).count();
     }
 
@@ -352,11 +353,11 @@ public final class LeaderState {
     }
 
     /**
-     * Whether none of the live in-sync followers has asked for anything for so long, though they
-     * could commit without this leader and it cannot without them: they do not reach it, and may
-     * reach each other.
+     * Whether this leader appears to be isolated: no live follower in the ISR has fetched within
+     * {@code silentMs}, although those followers could commit without this leader and the leader
+     * cannot commit without them. They cannot reach the leader, but may reach each other.
      */
-    private boolean isCutOff(long silentMs, long now) {
+    private boolean isIsolated(long silentMs, long now) {
         int silent = 0;
         for (FollowerProgress each : followers) {
             if (each.isLiveMember()) {
@@ -369,8 +370,8 @@ public final class LeaderState {
         return view.minIsr() > 1 && silent >= view.minIsr();
     }
 
-    private void handOver(long now) {
-        if (now >= earliestHandOverMs && (!proposalOpen || now - proposedMs >= PROPOSE_AGAIN_MS)) {
+    private void resign(long now) {
+        if (now >= earliestResignationMs && (!proposalOpen || now - proposedMs >= PROPOSAL_RETRY_MS)) {
             proposalOpen = true;
             proposedMs = now;
             toSend = view.resignation();
@@ -378,61 +379,63 @@ public final class LeaderState {
     }
 
     private void review(long now) {
-        if (isCutOff(limits.lagTimeMs(), now)) {
-            handOver(now);
+        if (isIsolated(limits.lagTimeMs(), now)) {
+            resign(now);
             return;
         }
-        boolean asCommitted = true;
-        boolean asProposed = true;
+        boolean matchesCommitted = true;
+        boolean matchesProposed = true;
         int inSync = 1;
         for (FollowerProgress each : followers) {
-            boolean wished = wishes(each, now);
-            inSync += wished ? 1 : 0;
-            asCommitted &= wished == each.committed();
-            asProposed &= wished == each.inLastProposal();
+            boolean inIsr = belongsInIsr(each, now);
+            inSync += inIsr ? 1 : 0;
+            matchesCommitted &= inIsr == each.committed();
+            matchesProposed &= inIsr == each.inLastProposal();
         }
-        // Nothing is committed before those who went are let go, which takes enough others.
-        asCommitted &= view.eligible().isEmpty() || inSync < view.minIsr();
+        // Commits wait for the eligible replicas until a new ISR releases them, and that ISR needs
+        // at least min ISR members.
+        matchesCommitted &= view.eligible().isEmpty() || inSync < view.minIsr();
         boolean due =
-                proposalOpen ? !asProposed || now - proposedMs >= PROPOSE_AGAIN_MS : !asCommitted;
+                proposalOpen ? !matchesProposed || now - proposedMs >= PROPOSAL_RETRY_MS : !matchesCommitted;
         if (due) {
             propose(now);
         }
     }
 
     /**
-     * Whether the in-sync set should have it. While all are silent the first one to exceed the lag
-     * time stays: without it the others would be too few to be handed the partition.
+     * Whether the proposed ISR should contain the follower. While all followers are silent, the
+     * first one to exceed the lag time stays, because without it too few would remain to take over
+     * the partition.
      */
-    private boolean wishes(FollowerProgress follower, long now) {
-        return (deserves(follower, now) && !isSpared(follower, now))
-                || (follower.catchesUp(safeOffset, limits, now) && deserving(now) < view.minIsr())
-                || (follower.isLiveMember() && isCutOff(limits.lagTimeMs() / 2, now));
+    private boolean belongsInIsr(FollowerProgress follower, long now) {
+        return (qualifies(follower, now) && !isExcludedForSlowDisk(follower, now))
+                || (follower.catchesUp(safeOffset, limits, now) && qualifiedCount(now) < view.minIsr())
+                || (follower.isLiveMember() && isIsolated(limits.lagTimeMs() / 2, now));
     }
 
     /** Whether the follower's disk is slow, and enough members with other disks keep up. */
-    private boolean isSpared(FollowerProgress follower, long now) {
+    private boolean isExcludedForSlowDisk(FollowerProgress follower, long now) {
         if (avoided.isEmpty() || !avoided.contains(follower.brokerId())) {
             return false;
         }
         int others = avoided.contains(self.brokerId()) ? 0 : 1;
         for (FollowerProgress each : followers) {
-            if (each.committed() && !avoided.contains(each.brokerId()) && deserves(each, now)) {
+            if (each.committed() && !avoided.contains(each.brokerId()) && qualifies(each, now)) {
                 others++;
             }
         }
         return others >= view.minIsr();
     }
 
-    private boolean deserves(FollowerProgress follower, long now) {
+    private boolean qualifies(FollowerProgress follower, long now) {
         return follower.deserves(joinOffset(), joinLogStart, limits, now);
     }
 
     /** How many replicas keep up, the leader included. */
-    private int deserving(long now) {
+    private int qualifiedCount(long now) {
         int count = 1;
         for (FollowerProgress each : followers) {
-            if (deserves(each, now)) {
+            if (qualifies(each, now)) {
                 count++;
             }
         }
@@ -440,21 +443,21 @@ public final class LeaderState {
     }
 
     private void propose(long now) {
-        List<IsrMember> wished = new ArrayList<>(view.replicas().size());
+        List<IsrMember> proposedIsr = new ArrayList<>(view.replicas().size());
         for (int replica : view.replicas()) {
             FollowerProgress follower = find(replica);
             if (follower == null) {
-                wished.add(self);
-            } else if (wishes(follower, now)) {
-                wished.add(follower.member());
+                proposedIsr.add(self);
+            } else if (belongsInIsr(follower, now)) {
+                proposedIsr.add(follower.member());
             }
         }
         for (FollowerProgress each : followers) {
-            each.proposed(wished.contains(each.member()));
+            each.proposed(proposedIsr.contains(each.member()));
         }
         proposalOpen = true;
         proposedMs = now;
-        toSend = Optional.of(new IsrProposal(leaderEpoch, view.partitionEpoch(), wished));
+        toSend = Optional.of(new IsrProposal(leaderEpoch, view.partitionEpoch(), proposedIsr));
     }
 
     private @Nullable FollowerProgress find(int brokerId) {

@@ -33,7 +33,10 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 
-/** CreateTopics: each topic by itself, answered once it accepts records. */
+/**
+ * Handles CreateTopics. Each topic succeeds or fails independently, and the response is sent when
+ * the created topics accept records.
+ */
 public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest> {
     private static final ApiVersionRange VERSIONS = ApiVersionRange.of(ApiKeys.CREATE_TOPICS, 2, 7);
 
@@ -60,39 +63,39 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     @Override
     public void answer(CreateTopicsRequest request, Call call) {
         ChangeBudget budget = new ChangeBudget(limits);
-        Set<String> repeated = repeated(request);
-        Set<String> answered = new HashSet<>();
+        Set<String> duplicates = duplicates(request);
+        Set<String> seen = new HashSet<>();
         List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
-            if (answered.add(topic.name())) {
+            if (seen.add(topic.name())) {
                 results.add(
                         ServiceFutures.settleChange(
                                 () -> {
                                     budget.take();
-                                    NewTopic wanted = wanted(topic, repeated);
+                                    NewTopic newTopic = toNewTopic(topic, duplicates);
                                     return topics.by(call.caller())
-                                            .create(wanted, request.validateOnly());
+                                            .create(newTopic, request.validateOnly());
                                 },
-                                made -> created(made, call.caller()),
-                                refusal -> refused(topic.name(), refusal)));
+                                image -> created(image, call.caller()),
+                                error -> errorResult(topic.name(), error)));
             }
         }
         call.replyWhen(ServiceFutures.all(results).thenApply(CreateTopicsHandler::response));
     }
 
-    private static Set<String> repeated(CreateTopicsRequest request) {
+    private static Set<String> duplicates(CreateTopicsRequest request) {
         Set<String> seen = new HashSet<>();
-        Set<String> repeated = new HashSet<>();
+        Set<String> duplicates = new HashSet<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
             if (!seen.add(topic.name())) {
-                repeated.add(topic.name());
+                duplicates.add(topic.name());
             }
         }
-        return repeated;
+        return duplicates;
     }
 
-    private static NewTopic wanted(CreateTopicsRequest.Topic topic, Set<String> repeated) {
-        if (repeated.contains(topic.name())) {
+    private static NewTopic toNewTopic(CreateTopicsRequest.Topic topic, Set<String> duplicates) {
+        if (duplicates.contains(topic.name())) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
                     "topic '" + topic.name() + "' is in the request more than once");
@@ -175,11 +178,11 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         return configs;
     }
 
-    private static CreatableTopicResult refused(String name, Refusal refusal) {
+    private static CreatableTopicResult errorResult(String name, Refusal error) {
         return new HashedByIdentity.CreatedTopic()
                 .setName(name)
-                .setErrorCode(refusal.code())
-                .setErrorMessage(refusal.message());
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message());
     }
 
     private static CreateTopicsResponseData response(List<CreatableTopicResult> results) {

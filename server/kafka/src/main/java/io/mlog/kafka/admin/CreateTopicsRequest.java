@@ -58,7 +58,7 @@ record CreateTopicsRequest(List<Topic> topics, boolean validateOnly) {
     static CreateTopicsRequest read(Readable in, short version) {
         FieldReader fields = new FieldReader(in, ApiKeys.CREATE_TOPICS, version);
         List<Topic> topics = fields.list(() -> Topic.read(fields));
-        fields.int32(); // the timeout: the metadata log has its own one
+        fields.int32(); // the timeout is ignored: the metadata log has its own
         CreateTopicsRequest request = new CreateTopicsRequest(topics, fields.bool());
         fields.end();
         return request;

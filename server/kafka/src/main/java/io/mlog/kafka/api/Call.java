@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request until its answer. A second answer is an internal error and is refused; an internal
- * exception before the first one closes the connection and is logged. Any thread.
+ * The context of one Kafka request, from its arrival to its response. A second response is an
+ * internal error and throws. An internal exception before the response is logged and closes the
+ * connection. Any thread may respond.
  */
 public final class Call {
     private static final Logger log = LoggerFactory.getLogger(Call.class);
@@ -30,13 +31,15 @@ public final class Call {
     private final int correlationId;
     private final KafkaConnection connection;
     private final Consumer<KafkaReply> reply;
-    private final AccessImage checked;
-    private final Caller checkedFor;
-    private final AtomicBoolean answered = new AtomicBoolean();
+    private final AccessImage checkedAccess;
+    private final Caller checkedCaller;
+    private final AtomicBoolean responded = new AtomicBoolean();
     private String clientId = "";
-    private boolean ofBroker;
+    private boolean fromBroker;
 
-    /** When the event loop took the request, while that time has yet to be charged; else 0. */
+    /**
+     * When the event loop began the request, or 0 if no time remains to be charged to the quota.
+     */
     private volatile long unchargedSinceNanos;
 
     private WaitingFetch waiting = WaitingFetch.NOT_WAITING;
@@ -52,8 +55,8 @@ public final class Call {
         this.correlationId = correlationId;
         this.connection = connection;
         this.reply = reply;
-        this.checked = connection.login().access();
-        this.checkedFor = connection.login().caller();
+        this.checkedAccess = connection.login().access();
+        this.checkedCaller = connection.login().caller();
     }
 
     public short version() {
@@ -64,53 +67,52 @@ public final class Call {
         return connection;
     }
 
-    /** Whose request this is. */
+    /** The authenticated sender of the request. */
     public Caller caller() {
         return connection.login().caller();
     }
 
     /** The users and ACLs at the arrival of the request. */
     public AccessImage checkedAccess() {
-        return checked;
+        return checkedAccess;
     }
 
     /** The caller at the arrival of the request. Re-authentication can change the groups. */
     public Caller checkedCaller() {
-        return checkedFor;
+        return checkedCaller;
     }
 
-    /** False, with an audit line, once the user is deleted or the session has expired. */
+    /**
+     * Returns false, and writes an audit line, if the user was deleted or the session has expired.
+     */
     public boolean isAuthenticated() {
         return connection.login().refusal(api.api()).isEmpty();
     }
 
-    /** Whether the caller may do that to a topic; a no leaves an audit line. */
+    /** Whether the caller is authorized for the operation on a topic. A denial is audited. */
     public boolean allowsOnTopic(Operation operation, String topic) {
         return caller().check(operation, ResourceType.TOPIC, topic);
     }
 
     /**
-     * The same for a request that only brokers send, which counts against no quota. Only on the
-     * handling thread.
+     * Authorizes a request that only brokers send; a denial is audited. An authorized request
+     * counts against no quota. Call it only on the handling thread.
      */
     public boolean allowsAsBroker() {
-        ofBroker = caller().checkCluster(Operation.CLUSTER_ACTION);
-        return ofBroker;
+        fromBroker = caller().checkCluster(Operation.CLUSTER_ACTION);
+        return fromBroker;
     }
 
     /**
-     * Counts against the client's quota, with the work so far; returns the answer's throttle time,
-     * in ms.
+     * Charges {@code amount}, and the handling time so far, to the client's quotas. Returns the
+     * throttle time of the response in milliseconds.
      */
     public int charge(QuotaKey key, long amount) {
         endWork();
-        return ofBroker ? 0 : connection.throttle().charge(clientId, key, amount);
+        return fromBroker ? 0 : connection.throttle().charge(clientId, key, amount);
     }
 
-    /**
-     * From now on the time counts against the client's quota of requests. Only on the handling
-     * thread.
-     */
+    /** Starts measuring time for the client's request quota. Only on the handling thread. */
     public void beginWork() {
         unchargedSinceNanos = System.nanoTime();
     }
@@ -124,7 +126,7 @@ public final class Call {
         }
     }
 
-    /** Sets the client's own name; only on the handling thread. */
+    /** Sets the client ID. Only on the handling thread. */
     public void clientId(@Nullable String name) {
         clientId = name == null ? "" : name;
     }
@@ -141,20 +143,23 @@ public final class Call {
     }
 
     /**
-     * Records the error of a response in the table of clients. {@code topic} is empty if it
-     * concerns none.
+     * Records the error of a response in the table of clients. {@code topic} is empty if the error
+     * concerns no topic.
      */
     public void failed(String topic, short kafkaCode) {
         KafkaErrors.named(kafkaCode)
                 .ifPresent(error -> connection.activity().failed(api.api(), topic, error));
     }
 
-    /** The client's own name from the request, empty when there is none. */
+    /** The client ID from the request header; empty if there is none. */
     public String clientId() {
         return clientId;
     }
 
-    /** Sets the wait to cancel when the connection closes first; only on the handling thread. */
+    /**
+     * Sets the waiting fetch to cancel if the connection closes before the response. Only on the
+     * handling thread.
+     */
     public void waitsFor(WaitingFetch fetch) {
         waiting = fetch;
     }
@@ -163,19 +168,19 @@ public final class Call {
         return waiting;
     }
 
-    /** Answers with {@code response} in the request's version. */
+    /** Sends {@code response} in the request's version. */
     public void reply(ApiMessage response) {
         deliver(encode(response));
     }
 
-    /** The answer that {@link #reply} would send; the caller owns the records in it. */
+    /** Encodes the reply that {@link #reply} would send. The caller owns the records in it. */
     public KafkaReply encode(ApiMessage response) {
         return new KafkaReply.Send(
                 api.api(),
                 FrameWriter.frame(correlationId, hasFlexibleHeader(), response, version));
     }
 
-    /** Answers with a body that is already encoded. */
+    /** Responds with a body that is already encoded. */
     public void replyBody(ByteBuffer body) {
         deliver(
                 new KafkaReply.Send(
@@ -215,37 +220,40 @@ public final class Call {
                 + ": ";
     }
 
-    /** Passes on the one answer. */
-    public void deliver(KafkaReply answer) {
-        if (!answered.compareAndSet(false, true)) {
+    /** Delivers the reply. Throws if the request already has one. */
+    public void deliver(KafkaReply response) {
+        if (!responded.compareAndSet(false, true)) {
             throw new IllegalStateException("a second response to one " + api.api() + " request");
         }
-        reply.accept(answer);
+        reply.accept(response);
     }
 
-    /** Runs a step towards the answer; if the step fails, the failure is answered. */
+    /**
+     * Runs a step of the handler. If the step throws, the failure is logged, and the connection is
+     * closed unless the response was already delivered.
+     */
     public void guard(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
-            broken(e);
+            handleFailure(e);
         }
     }
 
-    /** Answers when {@code response} completes. */
+    /** Responds when {@code response} completes. */
     public void replyWhen(CompletableFuture<? extends ApiMessage> response) {
         response.whenComplete((message, failure) -> {
             if (failure == null) {
                 guard(() -> reply(Objects.requireNonNull(message)));
             } else {
-                broken(failure);
+                handleFailure(failure);
             }
         });
     }
 
-    private void broken(Throwable failure) {
+    private void handleFailure(Throwable failure) {
         log.error("handling {} version {} failed", api.api(), version, failure);
-        if (!answered.get()) {
+        if (!responded.get()) {
             close("internal error, see the broker's log: " + failure);
         }
     }

@@ -11,8 +11,9 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
 /**
- * Writes one response frame: everything except records into one buffer of the exact size, which is
- * split where {@link SliceRecords} belong. Records are never read. One thread, one frame.
+ * Writes one response frame. Everything except the records goes into one buffer of the exact size,
+ * which is split where {@link SliceRecords} belong. The records are never read. An instance writes
+ * one frame, on one thread.
  */
 final class FrameWriter extends ByteBufferAccessor {
     private static final int LENGTH_BYTES = 4;
@@ -20,7 +21,7 @@ final class FrameWriter extends ByteBufferAccessor {
 
     private final ByteBuffer buffer;
     private final List<ReplyPart> parts = new ArrayList<>();
-    private int cutAt;
+    private int partStart;
 
     private FrameWriter(ByteBuffer buffer) {
         super(buffer);
@@ -38,7 +39,7 @@ final class FrameWriter extends ByteBufferAccessor {
         MessageSizeAccumulator body = new MessageSizeAccumulator();
         response.addSize(body, cache, version);
         ByteBuffer buffer =
-                begun(
+                allocateWithHeader(
                         correlationId,
                         flexibleHeader,
                         body.totalSize(),
@@ -48,15 +49,18 @@ final class FrameWriter extends ByteBufferAccessor {
         return writer.parts();
     }
 
-    /** The frame around a body in memory, from position to limit, which is copied. */
+    /** Builds a frame by copying an encoded body from its position to its limit. */
     static ReplyPart.Bytes frame(int correlationId, boolean flexibleHeader, ByteBuffer body) {
         int size = body.remaining();
-        ByteBuffer buffer = begun(correlationId, flexibleHeader, size, size);
+        ByteBuffer buffer = allocateWithHeader(correlationId, flexibleHeader, size, size);
         return new ReplyPart.Bytes(buffer.put(body.duplicate()).flip());
     }
 
-    /** A buffer with the length and the header, and room for the copied part of the body. */
-    private static ByteBuffer begun(
+    /**
+     * Allocates a buffer for the header and the copied part of the body, and writes the length and
+     * the header.
+     */
+    private static ByteBuffer allocateWithHeader(
             int correlationId, boolean flexibleHeader, int bodyBytes, int copiedBytes) {
         int headerBytes = CORRELATION_ID_BYTES + (flexibleHeader ? 1 : 0);
         ByteBuffer buffer = ByteBuffer.allocate(LENGTH_BYTES + headerBytes + copiedBytes);
@@ -70,7 +74,7 @@ final class FrameWriter extends ByteBufferAccessor {
     @Override
     public void writeRecords(BaseRecords records) {
         if (records instanceof SliceRecords slice) {
-            cut();
+            endPart();
             parts.add(new ReplyPart.Records(slice.slice()));
         } else if (records.sizeInBytes() > 0) {
             throw new IllegalStateException(
@@ -86,15 +90,15 @@ final class FrameWriter extends ByteBufferAccessor {
         if (parts.isEmpty()) {
             return List.of(new ReplyPart.Bytes(buffer.flip()));
         }
-        cut();
+        endPart();
         return Collections.unmodifiableList(parts);
     }
 
-    private void cut() {
+    private void endPart() {
         int end = buffer.position();
-        if (end > cutAt) {
-            parts.add(new ReplyPart.Bytes(buffer.slice(cutAt, end - cutAt)));
-            cutAt = end;
+        if (end > partStart) {
+            parts.add(new ReplyPart.Bytes(buffer.slice(partStart, end - partStart)));
+            partStart = end;
         }
     }
 }

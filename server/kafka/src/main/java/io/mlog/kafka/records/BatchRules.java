@@ -10,9 +10,9 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * The rules of the Kafka protocol, not of the log, for batches in a Produce request. Checks fixed
- * header fields of the first batch only; sizes, checksums and the number of batches are checked by
- * the partition that appends.
+ * Validates the batches of a Produce request against the rules of the Kafka protocol, as opposed to
+ * those of the log. It checks only fixed header fields of the first batch. The partition checks
+ * sizes, checksums and the number of batches when it appends.
  */
 final class BatchRules {
     private static final int ZSTD = 4;
@@ -20,14 +20,14 @@ final class BatchRules {
 
     private BatchRules() {}
 
-    /** The broken rule, if there is one. */
+    /** Returns the error for the first rule that the batch violates, if any. */
     static Optional<Refusal> broken(PartitionProduceData partition, short version) {
         if (!(partition.records() instanceof MemoryRecords records) || records.sizeInBytes() == 0) {
-            return refuse(ErrorCode.INVALID_RECORD, "there is no record batch; send exactly one");
+            return reject(ErrorCode.INVALID_RECORD, "there is no record batch; send exactly one");
         }
         ByteBuffer batch = records.buffer();
         if (batch.remaining() < BatchHeader.SIZE) {
-            return refuse(
+            return reject(
                     ErrorCode.CORRUPT_MESSAGE,
                     "the record batch has "
                             + Plural.of(batch.remaining(), "byte")
@@ -36,17 +36,17 @@ final class BatchRules {
         }
         int at = batch.position();
         if (BatchHeader.magic(batch, at) != BatchHeader.MAGIC) {
-            return refuse(
+            return reject(
                     ErrorCode.INVALID_RECORD,
                     "message format "
                             + BatchHeader.magic(batch, at)
                             + " is not supported; Produce version 3 and later use format 2");
         }
         if (BatchHeader.control(batch, at)) {
-            return refuse(ErrorCode.INVALID_RECORD, "clients may not write control batches");
+            return reject(ErrorCode.INVALID_RECORD, "clients may not write control batches");
         }
         if (BatchHeader.codecId(batch, at) == ZSTD && version < FIRST_WITH_ZSTD) {
-            return refuse(
+            return reject(
                     ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
                     "zstd needs Produce version "
                             + FIRST_WITH_ZSTD
@@ -56,7 +56,7 @@ final class BatchRules {
         return Optional.empty();
     }
 
-    private static Optional<Refusal> refuse(ErrorCode code, String message) {
+    private static Optional<Refusal> reject(ErrorCode code, String message) {
         return Optional.of(new Refusal(code, message));
     }
 }

@@ -39,9 +39,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one Fetch while it is being built: every visited partition gets its entry at once,
- * refused or waiting for the record service, so that the answer has their order. Used by one thread
- * after the other. Owns the slices from {@link #fillAndSend} until the reply is passed on.
+ * Builds the response to one Fetch request. Every visited partition gets its entry immediately,
+ * whether it is rejected or waits for the record service, so that the response keeps their order.
+ * Used by one thread at a time. Owns the slices from {@link #fillAndSend} until the reply is
+ * delivered.
  */
 final class FetchAnswer {
     /** kafka-python 2.0 uses version 4, and fails on batches without any record. */
@@ -56,7 +57,7 @@ final class FetchAnswer {
 
     private final FetchPlan.Served plan;
     private final TopicService topics;
-    private final PreferredReadReplica nearby;
+    private final PreferredReadReplica readReplicas;
     private final BrokerAddresses addresses;
     private final Call call;
     private final FetchResponseData response = new FetchResponseData();
@@ -72,54 +73,52 @@ final class FetchAnswer {
     private FetchMarks.@Nullable Visit visit;
     private byte isolationLevel;
     private boolean allowsFollower;
-    private PartitionFetchRequest.@Nullable Key lastTold;
+    private PartitionFetchRequest.@Nullable Key lastTopicKey;
 
-    /** The topic that was allowed last: its partitions mostly follow each other. */
-    private @Nullable String allowed;
+    /** The last authorized topic, cached because the partitions of a topic are usually adjacent. */
+    private @Nullable String lastAuthorizedTopic;
 
     FetchAnswer(
             FetchPlan.Served plan,
             TopicService topics,
-            PreferredReadReplica nearby,
+            PreferredReadReplica readReplicas,
             BrokerAddresses addresses,
             Call call) {
         this.plan = plan;
 
         this.topics = topics;
-        this.nearby = nearby;
+        this.readReplicas = readReplicas;
         this.addresses = addresses;
         this.call = call;
     }
 
-    /**
-     * Adds an entry for each partition; the command has the partitions that are not refused here.
-     */
+    /** Adds an entry for each partition, and returns the command for those that are to be read. */
     FetchCommand command(FetchRequestData request, KafkaLimits limits) {
         MetadataImage image = topics.metadata();
         isolationLevel = request.isolationLevel();
         allowsFollower = PreferredReadReplica.tellsRack(request);
-        List<PartitionFetch> wanted = new ArrayList<>();
+        List<PartitionFetch> toRead = new ArrayList<>();
         switch (plan) {
             case FetchPlan.Whole whole ->
                     whole.requests()
-                            .forEach(asked -> admit(asked, request.rackId(), image, wanted));
+                            .forEach(requested -> admit(requested, request.rackId(), image, toRead));
             case FetchPlan.InSession inSession ->
-                    begin(inSession.session(), request, image, wanted);
+                    begin(inSession.session(), request, image, toRead);
             case FetchPlan.Implicit implicit ->
-                    begin(implicit.inSession().session(), request, image, wanted);
+                    begin(implicit.inSession().session(), request, image, toRead);
         }
-        int mostBytes =
+        int maxBytes =
                 call.connection().throttle().fetchBytes(call.clientId(), limits.maxFetchBytes());
-        boolean waits = wanted.size() == entries.size() && request.minBytes() > 0;
+        boolean waits = toRead.size() == entries.size() && request.minBytes() > 0;
         return new FetchCommand(
                 request.isolationLevel() == READ_COMMITTED
                         ? Isolation.READ_COMMITTED
                         : Isolation.READ_UNCOMMITTED,
                 allowsFollower,
                 waits ? Math.clamp(request.maxWaitMs(), 0, limits.maxFetchWaitMs()) : 0,
-                Math.clamp(request.minBytes(), 0, mostBytes),
-                Math.clamp(request.maxBytes(), 0, mostBytes),
-                wanted,
+                Math.clamp(request.minBytes(), 0, maxBytes),
+                Math.clamp(request.maxBytes(), 0, maxBytes),
+                toRead,
                 call.version() < FIRST_WITH_LONE_GAPS
                         ? FetchCommand.Gaps.NEVER_ALONE
                         : FetchCommand.Gaps.ALONE_AT_END,
@@ -131,12 +130,12 @@ final class FetchAnswer {
             FetchSession session,
             FetchRequestData request,
             MetadataImage image,
-            List<PartitionFetch> wanted) {
+            List<PartitionFetch> toRead) {
         session.prepare(image, request, call);
         visited.addAll(session.due());
         List<SessionPartition> admitted = new ArrayList<>(visited.size());
         for (SessionPartition each : visited) {
-            String topic = admit(each.asked(), request.rackId(), image, wanted);
+            String topic = admit(each.asked(), request.rackId(), image, toRead);
             each.admit(topic);
             if (topic != null) {
                 admitted.add(each);
@@ -145,26 +144,26 @@ final class FetchAnswer {
         visit = session.begin(admitted);
     }
 
-    /** Adds the partition's entry. Returns its topic's name if it is added to {@code wanted}. */
+    /** Adds the partition's entry. Returns its topic's name if it is added to {@code toRead}. */
     private @Nullable String admit(
-            PartitionFetchRequest asked,
+            PartitionFetchRequest requested,
             String rack,
             MetadataImage image,
-            List<PartitionFetch> wanted) {
-        PartitionData entry = entry(asked);
+            List<PartitionFetch> toRead) {
+        PartitionData entry = entry(requested);
         entries.add(entry);
-        Optional<String> name = name(asked.key(), image);
+        Optional<String> name = name(requested.key(), image);
         if (name.isEmpty()) {
             entry.setErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.kafkaCode());
         } else if (!mayRead(name.get())) {
             entry.setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.kafkaCode());
-        } else if (asked.key().partition() < 0) {
+        } else if (requested.key().partition() < 0) {
             entry.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.kafkaCode());
         } else {
-            PartitionFetch named = asked.named(name.get());
-            if (!sentAway(rack, named, entry)) {
+            PartitionFetch named = requested.named(name.get());
+            if (!redirect(rack, named, entry)) {
                 waiting.add(entry);
-                wanted.add(named);
+                toRead.add(named);
                 return name.get();
             }
         }
@@ -177,7 +176,7 @@ final class FetchAnswer {
         return waiting.isEmpty() && (visit == null || !entries.isEmpty());
     }
 
-    /** Fills the waiting entries, in the command's order, and answers. */
+    /** Fills the waiting entries, in the command's order, and sends the response. */
     void fillAndSend(List<PartitionFetched> found, RecordService records) {
         List<PartitionFetched> fetched =
                 call.connection().login().needsRecheck(call.checkedAccess(), call.checkedCaller())
@@ -186,14 +185,14 @@ final class FetchAnswer {
         KafkaReply reply;
         try {
             fill(fetched);
-            if (!tell()) {
-                reply = call.encode(overtaken());
+            if (!populateResponse()) {
+                reply = call.encode(staleEpochResponse());
                 fetched.forEach(partition -> partition.records().release());
                 call.deliver(reply);
                 return;
             }
             if (allowsFollower) {
-                nearby.served(fetched);
+                readReplicas.served(fetched);
             }
             for (PartitionFetched each : fetched) {
                 records.countSent(each.partition(), each.records().sizeBytes());
@@ -211,12 +210,12 @@ final class FetchAnswer {
     }
 
     /**
-     * Releases the records that the caller may no longer read. An ended session gets no error,
-     * because a client can re-authenticate only after this response.
+     * Releases the records that the caller may no longer read. An expired SASL session gets no
+     * error, because a client can re-authenticate only after this response.
      */
     private List<PartitionFetched> stillAllowed(List<PartitionFetched> found) {
         boolean authenticated = call.isAuthenticated();
-        allowed = null;
+        lastAuthorizedTopic = null;
         List<PartitionFetched> results = new ArrayList<>(found.size());
         for (PartitionFetched each : found) {
             if (!mayRead(each.partition().topic())) {
@@ -242,45 +241,45 @@ final class FetchAnswer {
         return results;
     }
 
-    /** Answers a request without any partition to read. */
+    /** Responds to a request that has no partition to read. */
     void send() {
-        call.reply(tell() ? response : overtaken());
+        call.reply(populateResponse() ? response : staleEpochResponse());
     }
 
     /**
-     * Puts the entries to send into the response; false when the session has continued without this
-     * request.
+     * Adds the entries to the response. Returns false if a later request has already advanced the
+     * session.
      */
-    private boolean tell() {
+    private boolean populateResponse() {
         return switch (plan) {
             case FetchPlan.Whole whole -> {
                 for (int i = 0; i < entries.size(); i++) {
-                    tell(whole.requests().get(i), entries.get(i));
+                    addToResponse(whole.requests().get(i), entries.get(i));
                 }
                 yield true;
             }
             case FetchPlan.InSession inSession -> {
                 response.setSessionId(inSession.session().id());
-                Optional<BitSet> told = inSession.session().told(inSession, visited, entries);
-                told.ifPresent(this::tellNews);
-                yield told.isPresent();
+                Optional<BitSet> included = inSession.session().told(inSession, visited, entries);
+                included.ifPresent(this::addChanged);
+                yield included.isPresent();
             }
             case FetchPlan.Implicit(
                             FetchPlan.InSession inSession,
                             List<SessionPartition> listed) -> {
-                tellAll(listed);
+                addAll(listed);
                 yield inSession.session().told(inSession, visited, entries).isPresent();
             }
         };
     }
 
-    private void tellNews(BitSet told) {
-        for (int i = told.nextSetBit(0); i >= 0; i = told.nextSetBit(i + 1)) {
-            tell(visited.get(i).asked(), entries.get(i));
+    private void addChanged(BitSet included) {
+        for (int i = included.nextSetBit(0); i >= 0; i = included.nextSetBit(i + 1)) {
+            addToResponse(visited.get(i).asked(), entries.get(i));
         }
     }
 
-    private void tellAll(List<SessionPartition> listed) {
+    private void addAll(List<SessionPartition> listed) {
         IdentityHashMap<SessionPartition, PartitionData> fresh =
                 new IdentityHashMap<>(visited.size());
         for (int i = 0; i < visited.size(); i++) {
@@ -288,32 +287,35 @@ final class FetchAnswer {
         }
         for (SessionPartition each : listed) {
             PartitionData entry = fresh.get(each);
-            tell(each.asked(), entry == null ? each.unchanged(entry(each.asked())) : entry);
+            addToResponse(each.asked(), entry == null ? each.unchanged(entry(each.asked())) : entry);
         }
     }
 
     /** Adjacent entries of one topic share one topic entry. */
-    private void tell(PartitionFetchRequest asked, PartitionData entry) {
-        PartitionFetchRequest.Key key = asked.key();
-        if (lastTold == null || !key.isOfSameTopic(lastTold)) {
+    private void addToResponse(PartitionFetchRequest requested, PartitionData entry) {
+        PartitionFetchRequest.Key key = requested.key();
+        if (lastTopicKey == null || !key.isOfSameTopic(lastTopicKey)) {
             response.responses()
                     .add(
                             new FetchableTopicResponse()
                                     .setTopic(key.topic())
                                     .setTopicId(key.topicId()));
-            lastTold = key;
+            lastTopicKey = key;
         }
         response.responses().getLast().partitions().add(entry);
     }
 
-    private static FetchResponseData overtaken() {
+    private static FetchResponseData staleEpochResponse() {
         return new FetchResponseData()
                 .setErrorCode(ErrorCode.INVALID_FETCH_SESSION_EPOCH.kafkaCode());
     }
 
-    /** Whether the consumer is to read the partition from a nearer replica (KIP-392). */
-    private boolean sentAway(String rack, PartitionFetch wanted, PartitionData entry) {
-        Optional<Integer> replica = nearby.better(rack, wanted);
+    /**
+     * Redirects the consumer to a preferred read replica, if there is one (KIP-392), and returns
+     * whether it did.
+     */
+    private boolean redirect(String rack, PartitionFetch fetch, PartitionData entry) {
+        Optional<Integer> replica = readReplicas.better(rack, fetch);
         replica.ifPresent(entry::setPreferredReadReplica);
         return replica.isPresent();
     }
@@ -324,9 +326,9 @@ final class FetchAnswer {
                 : image.topic(TopicIds.of(key.topicId())).map(TopicImage::name);
     }
 
-    private PartitionData entry(PartitionFetchRequest asked) {
+    private PartitionData entry(PartitionFetchRequest requested) {
         return new PartitionData()
-                .setPartitionIndex(asked.key().partition())
+                .setPartitionIndex(requested.key().partition())
                 .setHighWatermark(-1)
                 .setAbortedTransactions(isolationLevel == READ_COMMITTED ? List.of() : null)
                 .setRecords(MemoryRecords.EMPTY);
@@ -378,7 +380,7 @@ final class FetchAnswer {
                 result.error() == ErrorCode.NOT_LEADER
                         || result.error() == ErrorCode.FENCED_LEADER_EPOCH;
         if (staleLeader && call.version() >= FIRST_WITH_LEADERS) {
-            tellLeader(entry, result.partition());
+            setCurrentLeader(entry, result.partition());
         }
     }
 
@@ -393,7 +395,7 @@ final class FetchAnswer {
     }
 
     /** Saves the client a Metadata request (KIP-951). */
-    private void tellLeader(PartitionData entry, TopicPartition partition) {
+    private void setCurrentLeader(PartitionData entry, TopicPartition partition) {
         MetadataImage image = topics.metadata();
         Optional<PartitionImage> known = image.partition(partition);
         if (known.isEmpty()) {
@@ -421,10 +423,10 @@ final class FetchAnswer {
     }
 
     private boolean mayRead(String topic) {
-        if (!topic.equals(allowed) && !call.allowsOnTopic(Operation.READ, topic)) {
+        if (!topic.equals(lastAuthorizedTopic) && !call.allowsOnTopic(Operation.READ, topic)) {
             return false;
         }
-        allowed = topic;
+        lastAuthorizedTopic = topic;
         return true;
     }
 }

@@ -17,9 +17,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Readable;
 
 /**
- * Fetch: reads through the record service, which also waits. Consumers may have {@linkplain
- * FetchSessions sessions}. Requests of replicas go to {@link ReplicaFetches}; for consumers that
- * name their rack {@link PreferredReadReplica} chooses a replica.
+ * Handles Fetch. The record service reads the records, and waits for them if necessary. Consumers
+ * may have {@linkplain FetchSessions sessions}. Requests from followers go to {@link
+ * ReplicaFetches}. {@link PreferredReadReplica} chooses a replica for consumers that name their
+ * rack.
  */
 public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private static final ApiVersionRange VERSIONS = ApiVersionRange.of(ApiKeys.FETCH, 4, 18);
@@ -31,7 +32,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private final BrokerAddresses addresses;
     private final KafkaLimits limits;
     private final ReplicaFetches replicas;
-    private final PreferredReadReplica nearby;
+    private final PreferredReadReplica readReplicas;
     private final FetchSessions sessions;
 
     public FetchHandler(
@@ -44,7 +45,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
             KafkaLimits limits) {
         this.sessions = sessions;
         this.records = records;
-        this.nearby = new PreferredReadReplica(records, topics, broker);
+        this.readReplicas = new PreferredReadReplica(records, topics, broker);
         this.replicas = new ReplicaFetches(replicas, limits);
         this.topics = topics;
         this.addresses = addresses;
@@ -76,20 +77,20 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     }
 
     private void serve(FetchPlan.Served plan, FetchRequestData request, Call call) {
-        FetchAnswer answer = new FetchAnswer(plan, topics, nearby, addresses, call);
-        FetchCommand command = answer.command(request, limits);
-        if (answer.isComplete()) {
-            answer.send();
+        FetchAnswer response = new FetchAnswer(plan, topics, readReplicas, addresses, call);
+        FetchCommand command = response.command(request, limits);
+        if (response.isComplete()) {
+            response.send();
             return;
         }
         call.waitsFor(
                 records.fetch(
                         command,
-                        fetched -> call.guard(() -> answer.fillAndSend(fetched, records))));
+                        fetched -> call.guard(() -> response.fillAndSend(fetched, records))));
     }
 
     /** Bytes of records that consumers have read from followers. */
     public long followerBytes() {
-        return nearby.followerBytes();
+        return readReplicas.followerBytes();
     }
 }

@@ -3,29 +3,30 @@ package io.mlog.kafka.records;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The meaning of one consumer's Fetch, alone or in its session (KIP-227). */
+/** How a consumer's Fetch request is served, with or without a fetch session (KIP-227). */
 public sealed interface FetchPlan {
-    /** The request does not match its session; the client begins another one. */
+    /** The request does not match its session, so the client must start a new session. */
     record Refused(Errors error) implements FetchPlan {}
 
-    /** The request is answered. */
+    /** The request is valid and will be served. */
     sealed interface Served extends FetchPlan {}
 
-    /** A request without a session: every partition is in the answer. */
+    /** A request without a session: every partition is in the response. */
     record Whole(List<PartitionFetchRequest> requests) implements Served {}
 
     /**
      * The request begins or continues a session.
      *
-     * @param nextEpoch epoch of the next request
-     * @param everything whether the answer also has partitions without news
+     * @param nextEpoch the session epoch of the next request
+     * @param everything whether the response also includes unchanged partitions
      */
     record InSession(FetchSession session, int nextEpoch, boolean everything) implements Served {}
 
     /**
-     * A request without a session, which is served through one that the client does not know.
+     * A request without a session, served through an internal session that is hidden from the
+     * client.
      *
-     * @param listed the partitions of the request in its order, all of which are in the response
+     * @param listed the partitions in request order, all of which are in the response
      */
     record Implicit(InSession inSession, List<SessionPartition> listed) implements Served {}
 }

@@ -16,18 +16,19 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch sessions of consumers (KIP-227), one for each connection at most: a client has one
- * session for each broker and drops it when it has to reconnect, so the session of a closed
- * connection can be dropped at once. Any thread; the monitor guards the list of sessions and their
- * sizes, never their content.
+ * The fetch session cache for consumers (KIP-227). A connection has at most one session: a client
+ * has one session for each broker and drops it when it reconnects, so the session of a closed
+ * connection can be removed immediately. Thread-safe; the monitor guards the list of sessions and
+ * their sizes, but never their content.
  *
- * <p>Both numbers are limited. When a new session does not fit, one that was silent for long is
- * dropped, otherwise one that is old and smaller than the new one. Otherwise the client gets no
- * session and continues to name all partitions in every request. That is Kafka's rule. In addition,
- * the user with the most makes room for other users, and sessions in borrowed memory are dropped
+ * <p>The number of sessions and the number of their partitions are both limited. If a new session
+ * does not fit, a session that has been idle for long is evicted, or else one that is old and
+ * smaller than the new session. If there is none, the client gets no session and continues to list
+ * all partitions in every request. That is Kafka's rule. In addition, sessions of the user with the
+ * largest share are evicted in favor of other users, and sessions in borrowed memory are evicted
  * when that memory is needed.
  *
- * <p>A connection that lists many partitions without asking for a session gets an implicit one, so
+ * <p>A connection that lists many partitions without requesting a session gets an implicit one, so
  * that its idle partitions are not read again. Implicit sessions use only memory that no other
  * session needs.
  */
@@ -36,9 +37,9 @@ public final class FetchSessions {
     private static final int MAX_PARTITIONS_OF_ONE = 10_000;
 
     /**
-     * A session visits all its partitions this often. Two changes mark nothing: a nearer replica
-     * catches up, or a partition learns its remote log's start later than the session saw the
-     * image.
+     * A session visits all its partitions this often, because two changes do not mark a partition
+     * as changed: a nearer replica catches up, or a partition learns the start of its remote log
+     * after the session has seen the image.
      */
     private static final long FULL_VISIT_MS = 10_000;
 
@@ -57,12 +58,12 @@ public final class FetchSessions {
     private final UserParts sessionsOfUsers = new UserParts();
     private final UserParts partitionsOfUsers = new UserParts();
 
-    /** The session that was silent for the longest time comes first. */
+    /** The least recently used session comes first. */
     private final LinkedHashMap<Integer, Entry> byId = new LinkedHashMap<>();
 
     private final IdentityHashMap<KafkaConnection, Entry> byConnection = new IdentityHashMap<>();
 
-    /** The implicit session that was silent for the longest time comes first. */
+    /** The least recently used implicit session comes first. */
     private final LinkedHashMap<KafkaConnection, Entry> implicit = new LinkedHashMap<>();
 
     /** Written under the monitor. */
@@ -79,13 +80,14 @@ public final class FetchSessions {
     private long evictions;
 
     /**
-     * The bounds.
+     * The limits of the cache.
      *
-     * @param maxSessions most sessions
-     * @param maxPartitions most partitions in all sessions together, without borrowing
-     * @param maxPartitionsOfOne most partitions of one session, all of which it reads after a
-     *     metadata change
-     * @param evictionMs age and silence from which on a session may be dropped
+     * @param maxSessions the maximum number of sessions
+     * @param maxPartitions the maximum number of partitions in all sessions, without borrowed
+     *     memory
+     * @param maxPartitionsOfOne the maximum number of partitions in one session, which reads all of
+     *     them after a metadata change
+     * @param evictionMs the age or idle time after which a session may be evicted
      */
     public record Limits(
             int maxSessions, int maxPartitions, int maxPartitionsOfOne, long evictionMs) {
@@ -120,14 +122,14 @@ public final class FetchSessions {
         }
     }
 
-    /** No sessions yet; {@code clockMs} never goes back. */
+    /** Creates an empty cache. {@code clockMs} must be monotonic. */
     public FetchSessions(Limits limits, LongSupplier clockMs, LongSupplier borrowableBytes) {
         this.limits = limits;
         this.clockMs = clockMs;
         this.borrowableBytes = borrowableBytes;
     }
 
-    /** Sessions that count against the budget. */
+    /** Creates a cache whose sessions count against the memory budget. */
     public static FetchSessions within(MemoryBudget memory, LongSupplier clockMs) {
         MemoryKind kind = MemoryKind.FETCH_SESSIONS;
         long shareBytes = memory.shareBytes(kind);
@@ -139,8 +141,9 @@ public final class FetchSessions {
     }
 
     /**
-     * HTTP followers may borrow the other half of the loan, and the sessions of AwaitRecords use
-     * the same share. The result is negative if they leave less than the share.
+     * The memory that the sessions may borrow beyond their share. HTTP clients that follow a topic
+     * may borrow the other half of what is available, and the sessions of AwaitRecords use the same
+     * share. The result is negative if these leave less than the share.
      */
     private static long borrowable(MemoryBudget memory) {
         MemoryKind kind = MemoryKind.FETCH_SESSIONS;
@@ -181,7 +184,7 @@ public final class FetchSessions {
         if (session.nextEpoch() != epoch) {
             return new FetchPlan.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
-        return goOn(session, requests, PartitionFetchRequest.forgotten(request), connection);
+        return continueSession(session, requests, PartitionFetchRequest.forgotten(request), connection);
     }
 
     private FetchPlan withoutSession(
@@ -244,7 +247,7 @@ public final class FetchSessions {
         return session.first();
     }
 
-    private FetchPlan goOn(
+    private FetchPlan continueSession(
             FetchSession session,
             List<PartitionFetchRequest> requests,
             List<PartitionFetchRequest.Key> forgotten,
@@ -258,7 +261,8 @@ public final class FetchSessions {
             close(session.id(), connection);
             return new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
-        // The epoch comes first, so that an unanswered fetch cannot settle the changed partitions.
+        // Advance the epoch first, so that an earlier fetch that is still pending cannot mark the
+        // changed partitions as up to date.
         FetchPlan plan = session.next();
         session.update(requests, forgotten);
         return plan;
@@ -297,7 +301,10 @@ public final class FetchSessions {
         return byId.containsKey(session.id()) && admit(session, size, connection);
     }
 
-    /** Makes room for a session of that size, which then replaces the connection's earlier one. */
+    /**
+     * Admits a session of that size, evicting others if necessary, and returns whether it fits. The
+     * session replaces the connection's earlier one.
+     */
     private synchronized boolean admit(FetchSession session, int size, KafkaConnection connection) {
         long nowMs = clockMs.getAsLong();
         Entry entry = byConnection.get(connection);
@@ -309,7 +316,7 @@ public final class FetchSessions {
         }
         if (size != entry.size) {
             if (size > limits.maxPartitionsOfOne
-                    || (size > entry.size && !makeRoom(entry, size, nowMs))) {
+                    || (size > entry.size && !evictToFit(entry, size, nowMs))) {
                 return false;
             }
             resize(entry, size);
@@ -321,7 +328,7 @@ public final class FetchSessions {
         return true;
     }
 
-    private boolean makeRoom(Entry entry, int size, long nowMs) {
+    private boolean evictToFit(Entry entry, int size, long nowMs) {
         while (sessionsWith(entry) > limits.maxSessions
                 || partitions - entry.size + size > maxPartitions()) {
             Entry victim = victim(entry, size, nowMs);
@@ -338,23 +345,23 @@ public final class FetchSessions {
         return Math.max(0, limits.maxPartitions + borrowableBytes.getAsLong() / PARTITION_BYTES);
     }
 
-    /** Drops sessions until the rest fit. Their consumers continue with a full request. */
+    /** Evicts sessions until the rest fit. Their consumers continue with a full fetch request. */
     public void shrink() {
         synchronized (this) {
             shrinkImplicit();
             while (partitions > maxPartitions()) {
-                remove(partitionsOfUsers.largest().flatMap(this::longestSilent).orElseThrow());
+                remove(partitionsOfUsers.largest().flatMap(this::leastRecentlyUsed).orElseThrow());
                 evictions++;
             }
         }
         closeEnded();
     }
 
-    private Optional<Entry> longestSilent(String principal) {
+    private Optional<Entry> leastRecentlyUsed(String principal) {
         return byId.values().stream().filter(each -> each.principal.equals(principal)).findFirst();
     }
 
-    /** Only a listed session has a size above 0. */
+    /** Only a session in the cache has a size above 0. */
     private synchronized void resize(Entry entry, int size) {
         sessionsOfUsers.add(entry.principal, Integer.signum(size) - Integer.signum(entry.size));
         partitionsOfUsers.add(entry.principal, size - entry.size);
@@ -375,11 +382,11 @@ public final class FetchSessions {
             if (nowMs - other.usedMs > limits.evictionMs) {
                 return other;
             }
-            boolean mayGo =
+            boolean evictable =
                     nowMs - other.createdMs > limits.evictionMs
                             && other.size < size
                             && other.principal.equals(entry.principal);
-            if (mayGo && (smallest == null || other.size < smallest.size)) {
+            if (evictable && (smallest == null || other.size < smallest.size)) {
                 smallest = other;
             }
         }
@@ -387,7 +394,7 @@ public final class FetchSessions {
                 sessionsWith(entry) > limits.maxSessions
                         ? sessionsOfUsers.largerThan(entry.principal, 1)
                         : partitionsOfUsers.largerThan(entry.principal, size - entry.size);
-        return larger.flatMap(this::longestSilent).orElse(smallest);
+        return larger.flatMap(this::leastRecentlyUsed).orElse(smallest);
     }
 
     private void remove(Entry entry) {
@@ -413,7 +420,7 @@ public final class FetchSessions {
         return ((long) partitions + implicitPartitions) * PARTITION_BYTES;
     }
 
-    /** Number of sessions dropped to make room for others. */
+    /** Number of sessions that were evicted. */
     public synchronized long evictions() {
         return evictions;
     }

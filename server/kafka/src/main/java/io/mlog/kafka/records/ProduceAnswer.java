@@ -35,9 +35,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one Produce while it is being built: every partition of the request gets its entry
- * at once, refused or waiting for the record service, so that the answer has the request's order.
- * Used by one thread after the other; holds no reference to the frame.
+ * Builds the response to one Produce request. Every partition gets its entry immediately, whether
+ * it is rejected or waits for the record service, so that the response has the request's order.
+ * Used by one thread at a time. Holds no reference to the request frame.
  */
 final class ProduceAnswer {
     private static final int FIRST_WITH_TOPIC_IDS = 13;
@@ -53,8 +53,8 @@ final class ProduceAnswer {
     private final short acks;
     private long sizeBytes;
 
-    /** The first refusal, for a client that requested no reply. */
-    private @Nullable String problem;
+    /** The first error, which is reported by closing the connection if acks is 0. */
+    private @Nullable String firstError;
 
     ProduceAnswer(short acks, TopicService topics, BrokerAddresses addresses, Call call) {
         this.acks = acks;
@@ -63,7 +63,7 @@ final class ProduceAnswer {
         this.call = call;
     }
 
-    /** Whether this broker may be about to lead a partition that it would have to refuse now. */
+    /** Whether this broker may be about to lead a partition whose batches it would reject now. */
     boolean awaitsLeadership(ProduceRequest request) {
         if (!topics.isApplyingMetadata()) {
             return false;
@@ -82,10 +82,10 @@ final class ProduceAnswer {
     }
 
     /**
-     * Adds an entry for every partition; the command has the partitions that are not refused here.
+     * Adds an entry for each partition, and returns the command for those that are not rejected.
      */
     ProduceCommand command(ProduceRequest request, KafkaLimits limits) {
-        Optional<Refusal> ofAll = refusal(request);
+        Optional<Refusal> requestError = validate(request);
 
         List<PartitionBatches> batches = new ArrayList<>(1);
         TopicProduceResponseCollection entries =
@@ -99,18 +99,18 @@ final class ProduceAnswer {
                             .setTopicId(topic.topicId())
                             .setPartitionResponses(partitions));
             Optional<String> name = name(topic);
-            Optional<Refusal> refusal =
-                    ofAll.isPresent() || name.isEmpty() ? ofAll : denied(name.get());
+            Optional<Refusal> topicError =
+                    requestError.isPresent() || name.isEmpty() ? requestError : authorize(name.get());
             long bytesBefore = sizeBytes;
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionProduceResponse entry =
                         new PartitionProduceResponse().setIndex(partition.index());
                 partitions.add(entry);
-                Optional<Refusal> refused =
-                        refusal.isPresent() ? refusal : refusal(topic, name, partition);
-                if (refused.isPresent()) {
-                    refuse(entry, refused.get());
-                    call.failed(name.orElse(""), refused.get().code());
+                Optional<Refusal> partitionError =
+                        topicError.isPresent() ? topicError : validate(topic, name, partition);
+                if (partitionError.isPresent()) {
+                    reject(entry, partitionError.get());
+                    call.failed(name.orElse(""), partitionError.get().code());
                 } else {
                     waiting.add(entry);
                     sizeBytes += partition.records().sizeInBytes();
@@ -155,17 +155,17 @@ final class ProduceAnswer {
         }
     }
 
-    /** Answers the call as the client's acks require. */
+    /** Completes the call as the request's acks require. */
     void send() {
         response.setThrottleTimeMs(call.charge(QuotaKey.PRODUCER_BYTE_RATE, sizeBytes));
         if (acks != 0) {
             call.reply(response);
-        } else if (problem == null) {
+        } else if (firstError == null) {
             call.nothing();
         } else {
             call.close(
                     "closing the connection to report a failed produce request with acks=0: "
-                            + problem);
+                            + firstError);
         }
     }
 
@@ -178,7 +178,7 @@ final class ProduceAnswer {
         };
     }
 
-    private Optional<Refusal> refusal(ProduceRequest request) {
+    private Optional<Refusal> validate(ProduceRequest request) {
         if (acks(request.acks()).isEmpty()) {
             return Optional.of(
                     new Refusal(
@@ -192,8 +192,8 @@ final class ProduceAnswer {
                         call.caller(), Operation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
     }
 
-    /** The message has no name, which a client that sent an id may not know. */
-    private Optional<Refusal> denied(String topic) {
+    /** The error message omits the topic name, which a client that sent a topic ID may not know. */
+    private Optional<Refusal> authorize(String topic) {
         return call.allowsOnTopic(Operation.WRITE, topic)
                 ? Optional.empty()
                 : Optional.of(
@@ -202,7 +202,7 @@ final class ProduceAnswer {
                                 call.caller().principal() + " is not allowed to WRITE this topic"));
     }
 
-    private Optional<Refusal> refusal(
+    private Optional<Refusal> validate(
             TopicProduceData topic, Optional<String> name, PartitionProduceData partition) {
         if (name.isEmpty()) {
             return Optional.of(
@@ -225,9 +225,9 @@ final class ProduceAnswer {
                 : topics.metadata().topic(TopicIds.of(topic.topicId())).map(TopicImage::name);
     }
 
-    private void refuse(PartitionProduceResponse entry, Refusal refusal) {
-        entry.setErrorCode(refusal.code()).setErrorMessage(refusal.message()).setBaseOffset(-1);
-        remember("partition " + entry.index() + ": " + refusal.message());
+    private void reject(PartitionProduceResponse entry, Refusal error) {
+        entry.setErrorCode(error.code()).setErrorMessage(error.message()).setBaseOffset(-1);
+        rememberError("partition " + entry.index() + ": " + error.message());
     }
 
     private void fill(PartitionProduceResponse entry, PartitionProduced result) {
@@ -245,7 +245,7 @@ final class ProduceAnswer {
             entry.setRecordErrors(recordErrors(result));
             call.failed(result.partition().topic(), result.error().kafkaCode());
             String reason = String.valueOf(result.message());
-            remember(
+            rememberError(
                     result.partition()
                             + ": "
                             + result.error()
@@ -257,7 +257,7 @@ final class ProduceAnswer {
         if (result.error() == ErrorCode.NOT_LEADER) {
             topics.metadata()
                     .partition(result.partition())
-                    .ifPresent(known -> showElsewhere(entry, known));
+                    .ifPresent(known -> redirectToLeader(entry, known));
         }
     }
 
@@ -270,27 +270,27 @@ final class ProduceAnswer {
                 .toList();
     }
 
-    private void remember(String refusal) {
-        if (problem == null) {
-            problem = refusal;
+    private void rememberError(String message) {
+        if (firstError == null) {
+            firstError = message;
         }
     }
 
     /**
-     * Names the leader in the answer, which saves the client a Metadata request (KIP-951). When
-     * this broker refuses although its own metadata names it as leader, it is cut off from the
-     * others, and that metadata would send the client here again and again. Then it ends the
-     * connection, so that the client asks another broker.
+     * Names the leader in the response, which saves the client a Metadata request (KIP-951). If
+     * this broker returns NOT_LEADER although its own metadata names it as the leader, the broker
+     * is isolated, and its metadata would keep sending the client back here. It then closes the
+     * connection after the response, so that the client gets its metadata from another broker.
      */
-    private void showElsewhere(PartitionProduceResponse entry, PartitionImage known) {
+    private void redirectToLeader(PartitionProduceResponse entry, PartitionImage known) {
         if (addresses.isSelf(known.leader())) {
             call.connection().endAfterReply();
         } else if (call.version() >= FIRST_WITH_LEADERS) {
-            tellLeader(entry, known);
+            setCurrentLeader(entry, known);
         }
     }
 
-    private void tellLeader(PartitionProduceResponse entry, PartitionImage known) {
+    private void setCurrentLeader(PartitionProduceResponse entry, PartitionImage known) {
         int leader = known.leader();
         entry.setCurrentLeader(
                 new LeaderIdAndEpoch().setLeaderId(leader).setLeaderEpoch(known.leaderEpoch()));

@@ -16,10 +16,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 
 /**
- * Produce: passes each partition's batches to the record service without copying them from the
- * frame. ApiVersions lists versions 0 to 2, because librdkafka compresses only for brokers that
- * list them (KAFKA-18659); but they are answered with an error, since Kafka itself has no code for
- * them any more.
+ * Handles Produce. Passes each partition's batches to the record service without copying them from
+ * the frame. ApiVersions lists versions 0 to 2, because librdkafka compresses only for brokers that
+ * list them (KAFKA-18659). Requests of these versions get an error, because Kafka itself no longer
+ * implements them.
  */
 public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     private static final ApiVersionRange VERSIONS = ApiVersionRange.of(ApiKeys.PRODUCE, 0, 13);
@@ -57,9 +57,10 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
 
     /**
-     * A single batch that no request can hold is refused as too large, after which Kafka's producer
-     * splits it. With the batches of several partitions the request is too large, and no answer
-     * could name them all, as their names lie between the records.
+     * Rejects an oversized request. If it has a single batch, that batch is reported as too large,
+     * and Kafka's producer then splits it. If it has batches for several partitions, the connection
+     * is closed: no response could name all partitions, because their names lie between the unread
+     * records.
      */
     @Override
     public void refuse(ByteBuffer body, Call call, String why) {
@@ -87,21 +88,21 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             LegacyProduce.refuse(request, call);
             return;
         }
-        ProduceAnswer answer = new ProduceAnswer(request.acks(), topics, addresses, call);
-        if (answer.awaitsLeadership(request) && call.connection().postpone(LEADERSHIP_WAIT_MS)) {
+        ProduceAnswer response = new ProduceAnswer(request.acks(), topics, addresses, call);
+        if (response.awaitsLeadership(request) && call.connection().postpone(LEADERSHIP_WAIT_MS)) {
             return;
         }
-        ProduceCommand command = answer.command(request, limits);
+        ProduceCommand command = response.command(request, limits);
         if (command.partitions().isEmpty()) {
-            answer.send();
+            response.send();
             return;
         }
         records.produce(
                 command,
                 produced ->
                         call.guard(() -> {
-                            answer.fill(produced);
-                            answer.send();
+                            response.fill(produced);
+                            response.send();
                         }));
     }
 }

@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.Readable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Produce request of any version; 0 to 2, which Kafka's classes do not support any more, are
- * version 3 without a transactional id.
+ * A Produce request of any version. Versions 0 to 2, which Kafka's classes no longer support, have
+ * the layout of version 3 without the transactional ID.
  *
  * <pre>
  * request: transactional id nullable string (3+), acks int16, timeout int32, [topics]
@@ -20,7 +20,7 @@ record ProduceRequest(
         short acks,
         int timeoutMs,
         List<TopicProduceData> topics) {
-    /** The first version that is appended rather than refused. */
+    /** The first supported version. Requests of earlier versions are rejected. */
     static final short FIRST_ANSWERED = 3;
 
     static ProduceRequest read(Readable in, short version) {

@@ -27,13 +27,12 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Answers the Fetch requests of other brokers' replicas. They use mlog's own kind of sessions
- * (decision 23), whose state the replica service keeps: only the encoding is Kafka's. Thread-safe;
- * no state.
+ * Handles the Fetch requests of followers. They use mlog's own kind of fetch session (decision 23),
+ * whose state the replica service keeps; only the encoding is Kafka's. Stateless and thread-safe.
  */
 final class ReplicaFetches {
-    /** The first version with the boot epoch of the replica's broker. */
-    private static final int FIRST_WITH_BOOT_EPOCH = 15;
+    /** The first version with the follower's broker epoch, which identifies its incarnation. */
+    private static final int FIRST_WITH_BROKER_EPOCH = 15;
 
     private static final int NO_REPLICA = -1;
 
@@ -51,7 +50,7 @@ final class ReplicaFetches {
     }
 
     void answer(FetchRequestData request, Call call) {
-        if (call.version() < FIRST_WITH_BOOT_EPOCH || !call.allowsAsBroker()) {
+        if (call.version() < FIRST_WITH_BROKER_EPOCH || !call.allowsAsBroker()) {
             send(ReplicaFetched.refused(ErrorCode.CLUSTER_AUTHORIZATION_FAILED), call);
         } else if (request.sessionEpoch() < ReplicaFetchCommand.FIRST_EPOCH) {
             send(ReplicaFetched.refused(ErrorCode.INVALID_FETCH_SESSION_EPOCH), call);
@@ -70,15 +69,15 @@ final class ReplicaFetches {
                 request.sessionEpoch(),
                 Math.clamp(request.maxWaitMs(), 0, limits.maxFetchWaitMs()),
                 Math.clamp(request.maxBytes(), 0, limits.maxFetchBytes()),
-                asks(request));
+                partitions(request));
     }
 
-    private static List<ReplicaFetchPartition> asks(FetchRequestData request) {
-        List<ReplicaFetchPartition> asks = new ArrayList<>();
+    private static List<ReplicaFetchPartition> partitions(FetchRequestData request) {
+        List<ReplicaFetchPartition> partitions = new ArrayList<>();
         for (FetchTopic topic : request.topics()) {
             TopicId topicId = TopicIds.of(topic.topicId());
             for (FetchPartition partition : topic.partitions()) {
-                asks.add(
+                partitions.add(
                         new ReplicaFetchPartition(
                                 new TopicIdPartition(topicId, partition.partition()),
                                 partition.currentLeaderEpoch(),
@@ -88,7 +87,7 @@ final class ReplicaFetches {
                                 Math.max(0, partition.partitionMaxBytes())));
             }
         }
-        return asks;
+        return partitions;
     }
 
     private static void send(ReplicaFetched fetched, Call call) {
@@ -139,14 +138,15 @@ final class ReplicaFetches {
                                 records.sizeBytes() == 0
                                         ? MemoryRecords.EMPTY
                                         : new SliceRecords(records));
-        found.divergence().ifPresent(point -> entry.setDivergingEpoch(told(point)));
+        found.divergence().ifPresent(point -> entry.setDivergingEpoch(divergingEpoch(point)));
         return entry;
     }
 
     /**
-     * Where the logs diverge; for Kafka's classes an offset below 0 would mean that they do not.
+     * Encodes the diverging epoch. An offset below 0 is invalid, because Kafka's classes would read
+     * it as no divergence.
      */
-    private static EpochEndOffset told(OffsetAndEpoch divergence) {
+    private static EpochEndOffset divergingEpoch(OffsetAndEpoch divergence) {
         if (divergence.offset() < 0) {
             throw new IllegalArgumentException("invalid diverging epoch " + divergence);
         }

@@ -20,10 +20,10 @@ public final class QuorumClient {
     }
 
     /**
-     * Forwards commands; blocks until they are answered.
+     * Forwards commands, and blocks until the peer responds.
      *
-     * @throws NotSentException when the peer certainly did not receive them
-     * @throws IOException when it may have received them
+     * @throws NotSentException if the peer definitely did not receive the commands
+     * @throws IOException if the peer may have received them
      */
     public QuorumReply submit(PeerId peer, ForwardedCommands commands) throws IOException {
         return call(
@@ -31,8 +31,8 @@ public final class QuorumClient {
     }
 
     /**
-     * Forwards commands again, some of which the peer may have received: it accepts none of them
-     * twice. A peer of an older version that does not know this call refuses it.
+     * Resends commands, some of which the peer may already have received. The peer accepts none of
+     * them twice. A peer of an older version that does not know this call rejects it.
      */
     public QuorumReply submitAgain(PeerId peer, ForwardedCommands commands) throws IOException {
         return call(
@@ -42,17 +42,17 @@ public final class QuorumClient {
                 commands.timeoutMs());
     }
 
-    /** Asks the leader for the commit index; blocks. */
+    /** Requests the commit index from the leader; blocks. */
     public QuorumReply catchUp(PeerId peer, int timeoutMs) throws IOException {
         return call(peer, RaftCall.CATCH_UP, out -> out.writeInt(timeoutMs), timeoutMs);
     }
 
-    /** Asks a peer for its leader; blocks. */
+    /** Returns the leader that a peer follows; blocks. */
     public QuorumReply whoLeads(PeerId peer, int timeoutMs) throws IOException {
         return call(peer, RaftCall.WHO_LEADS, out -> {}, timeoutMs);
     }
 
-    /** Asks the leader for the peer that the cluster knows under a node id; blocks. */
+    /** Looks up, on the leader, the peer that the cluster knows under a node ID; blocks. */
     public QuorumReply whoIs(PeerId peer, String nodeId, int timeoutMs) throws IOException {
         return call(peer, RaftCall.WHO_IS, out -> out.writeUTF(nodeId), timeoutMs);
     }
@@ -75,7 +75,7 @@ public final class QuorumClient {
         return QuorumCodec.takeReply(new DataInputStream(reply.newInput()));
     }
 
-    /** What a call says behind its receiver. */
+    /** Writes the request body, which follows the receiver header. */
     @FunctionalInterface
     private interface Content {
         void writeTo(DataOutputStream out) throws IOException;

@@ -24,13 +24,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns decided facts into the next image: the only way in which metadata changes. Holds the parts
- * of one image while they change; a part is copied at its first change. Used once, for one command;
- * a fact that contradicts the image is a bug of the decider and throws.
+ * Applies metadata records to an image to produce the next image. This is the only way in which
+ * metadata changes. An instance holds the parts of one image while they change, and copies a part
+ * at its first change. It is used once, for one command. A record that contradicts the image is a
+ * bug in the decider, and causes an exception.
  */
 public final class ImageReplay {
     private final MetadataImage before;
-    private int level;
+    private int metadataVersion;
     private String clusterId;
     private final Map<String, @Nullable TopicImage> changedTopics = new HashMap<>();
     private final Map<TopicId, @Nullable String> changedNames = new HashMap<>();
@@ -51,7 +52,7 @@ public final class ImageReplay {
 
     private ImageReplay(MetadataImage before) {
         this.before = before;
-        level = before.level();
+        metadataVersion = before.level();
         clusterId = before.clusterId();
         brokers = new CopyOnWriteMap<>(before.brokers());
         nextBrokerId = before.nextBrokerId();
@@ -77,17 +78,17 @@ public final class ImageReplay {
         return replay.image();
     }
 
-    private void replay(MetadataRecord fact) {
-        switch (fact) {
+    private void replay(MetadataRecord record) {
+        switch (record) {
             case ClusterCreated created -> {
                 clusterId = created.clusterId();
-                level = created.level();
-                balance = new BalanceImage(level >= MetadataLevel.BALANCING, BalanceProgress.NONE);
+                metadataVersion = created.level();
+                balance = new BalanceImage(metadataVersion >= MetadataLevel.BALANCING, BalanceProgress.NONE);
                 defaults =
                         new ClusterDefaults(
-                                level >= MetadataLevel.CLUSTER_DEFAULTS, Map.of(), Map.of());
+                                metadataVersion >= MetadataLevel.CLUSTER_DEFAULTS, Map.of(), Map.of());
             }
-            case LevelRaised raised -> level = raised.level();
+            case LevelRaised raised -> metadataVersion = raised.level();
             case BrokerRegistered registered -> {
                 brokers.put(registered.broker().id(), registered.broker());
                 nextBrokerId = Math.max(nextBrokerId, registered.broker().id() + 1);
@@ -104,9 +105,9 @@ public final class ImageReplay {
                     draft(change.partition().topic()).origin(change);
             case MetadataRecord.BalanceProgressed progressed ->
                     balance = new BalanceImage(balance.sinceBootstrap(), progressed.progress());
-            case BrokerUnregistered gone -> {
-                brokers.remove(gone.brokerId());
-                configs.remove(ConfigOwner.broker(gone.brokerId()));
+            case BrokerUnregistered unregistered -> {
+                brokers.remove(unregistered.brokerId());
+                configs.remove(ConfigOwner.broker(unregistered.brokerId()));
             }
             case TopicCreated created -> {
                 changedNames.put(created.id(), created.name());
@@ -119,7 +120,7 @@ public final class ImageReplay {
             case ReplicasChange change -> draft(change.partition().topic()).move(change);
             case ConfigChanged change -> draft(change.topic()).configure(change);
             case TopicDeleted deleted -> {
-                if (level >= MetadataLevel.LINKS) {
+                if (metadataVersion >= MetadataLevel.LINKS) {
                     links.removeTopic(deleted.id(), draft(deleted.name()).partitions);
                 }
                 drafts.remove(deleted.name());
@@ -172,7 +173,7 @@ public final class ImageReplay {
     }
 
     private MetadataImage image() {
-        ClusterDefaults.InEffect inEffect = defaults.inEffect(level, configs.map());
+        ClusterDefaults.InEffect inEffect = defaults.inEffect(metadataVersion, configs.map());
         drafts.values().forEach(draft -> changedTopics.put(draft.name, draft.image(inEffect)));
         if (!inEffect.equals(before.defaultsInEffect())) {
             inherit(inEffect);
@@ -182,7 +183,7 @@ public final class ImageReplay {
         return new MetadataImage(
                 before.appliedIndex(),
                 before.commandCount(),
-                level,
+                metadataVersion,
                 clusterId,
                 topics,
                 SharedMap.copyOf(before.topicNames()).with(changedNames),
