@@ -113,8 +113,7 @@ import java.util.function.Supplier;
  * Starts the parts of a broker behind its port, step by step. They are closed in reverse order,
  * when a step fails and when the broker stops. One use, one thread; blocks.
  *
- * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery}, {@link #afterRecovery} or
- * {@link #beforeRequests}.
+ * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery}, {@link #afterRecovery}, {@link #beforeRequests} or {@link #afterServices}.
  */
 final class BrokerStart {
     /** Time between two checks of followers by their leaders. */
@@ -266,11 +265,6 @@ final class BrokerStart {
                         id -> id == self ? partitionMemory.segmentBytes() : 0);
         FeatureContext broker = context(directory, member, reserve, scans, previews);
         Features features = new Features(image -> followSettings(image, broker), metrics, closing);
-        StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
-        features.add(broker.clock());
-        // The first readings should arrive before this broker leads and dates records.
-        broker.timer().after(0, broker.clock()::tick);
-        broker.timer().every(ClusterClock.TICK_MS, broker.clock()::tick);
         ProducerIds producerIds = new ProducerIds(broker.log());
 
         beforeRecovery(features, broker, member, producerIds);
@@ -280,9 +274,7 @@ final class BrokerStart {
         RetentionHolds holds = new RetentionHolds(broker);
         Reconciler reconciler = recover(broker, member, features, recovery);
         recovered.complete(reconciler);
-        KeptLogs deleted = features.add(new KeptLogs(broker, reconciler));
-        features.add(new RescuedFiles(broker, deleted, holds));
-        afterRecovery(features, broker, member);
+        afterRecovery(features, broker, member, reconciler, holds);
 
         // The stop runs these steps from the last to the first.
         features.onStop(Phase.BEFORE_PARTITIONS_STOP);
@@ -301,11 +293,12 @@ final class BrokerStart {
                 assembly.services(
                         member.registration(), reconciler, previews, producerIds, reserve);
         metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
-        return new RunningBroker(
+        afterServices(features, broker, services);
+return new RunningBroker(
                 closing,
                 config.network(),
                 services,
-                features.add(new Links(broker, services)),
+                features.service(Links.class),
                 features.service(RepairService.class),
                 features.service(Undeletions.class),
                 features.routes(),
@@ -319,6 +312,11 @@ final class BrokerStart {
     /** The features that partitions need, or that must see the metadata before logs are opened. */
     private void beforeRecovery(
             Features features, FeatureContext broker, Member member, ProducerIds producerIds) {
+        StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
+        features.add(broker.clock());
+        // The first readings should arrive before this broker leads and dates records.
+        broker.timer().after(0, broker.clock()::tick);
+        broker.timer().every(ClusterClock.TICK_MS, broker.clock()::tick);
         features.add(new Replication(broker, client, member.participation()::hint));
         features.add(member.participation());
         floors.complete(features.add(new RetentionFloors(broker.log(), hosted, broker.timer())));
@@ -331,10 +329,14 @@ final class BrokerStart {
         features.add(new BrokerTransactions(broker, groups, producerIds::next));
         features.add(new Balancing(broker, PartitionMemory::replicaRoom));
         BrokerTiering.features(broker).forEach(features::add);
+        features.add(new BatchSizeReport(broker::config, broker.memory().buffers()));
+        features.add(new PeerSettings(broker, topicDefaults));
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
-    private static void afterRecovery(Features features, FeatureContext broker, Member member) {
+    private static void afterRecovery(Features features, FeatureContext broker, Member member, Reconciler reconciler, RetentionHolds holds) {
+        KeptLogs deleted = features.add(new KeptLogs(broker, reconciler));
+        features.add(new RescuedFiles(broker, deleted, holds));
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         var compaction = features.add(new LogCompaction(broker));
         features.add(new LogMaintenance(broker, compaction, features.service(RescuedFiles.class)));
@@ -363,6 +365,11 @@ final class BrokerStart {
         features.add(new ProviderFindings(given.security()));
         features.add(new ClientFindings(given.security().clients()));
         features.add(new History(broker, given.requests(), groups));
+    }
+
+    /** The features that use the same services as a client's requests. */
+    private static void afterServices(Features features, FeatureContext broker, Services services) {
+        features.add(new Links(broker, services));
     }
 
     private FileCache cachedFiles() {
@@ -507,8 +514,7 @@ final class BrokerStart {
         BrokerRegistration registration = member.registration();
         MetadataLog log = broker.log();
         ScheduledTimer timer = broker.timer();
-        features.add(new BatchSizeReport(broker::config, broker.memory().buffers()));
-        PeerSettings settings = features.add(new PeerSettings(broker, topicDefaults));
+        PeerSettings settings = features.service(PeerSettings.class);
         LogReports reports = new LogReports(broker.self(), log, timer);
         PartitionContext context =
                 new PartitionContext(
@@ -559,12 +565,12 @@ final class BrokerStart {
                         hosted.tick(
                                 broker.self().brokerId(),
                                 registration.quorum().silentMs(),
-                                broker.directory().hadUnsoundLog(),
+                                broker.directory().hadOfflineOrCorruptLog(),
                                 context.proposals()));
         timer.every(
                 TICK_MS,
                 () -> {
-                    if (broker.directory().hadUnsoundLog()) {
+                    if (broker.directory().hadOfflineOrCorruptLog()) {
                         reports.lookAtUnsound(log.image(), hosted);
                     }
                 });

@@ -80,7 +80,7 @@ record RunningBroker(
                     String why,
                     KafkaConnection connection,
                     Consumer<KafkaReply> reply) {
-                api.refuse(beginning, why, connection, reply);
+                api.reject(beginning, why, connection, reply);
             }
         };
     }

@@ -7,7 +7,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.features.FencingRecordService;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.metrics.Samples;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
@@ -78,13 +78,13 @@ final class SelfCheck implements Feature {
         List<Problem> problems = new ArrayList<>();
         boolean split = otherCluster(problems);
         disk(problems);
-        if (records.isCutOff(From.METADATA)) {
+        if (records.isFenced(Cause.METADATA)) {
             problems.add(
                     new Problem(
                             Kind.CUT_OFF,
                             "writes are rejected because this broker has lost contact with the controller"));
         }
-        if (records.isCutOff(From.RESTORE)) {
+        if (records.isFenced(Cause.RESTORE)) {
             problems.add(
                     new Problem(
                             Kind.RESTORING,

@@ -148,7 +148,7 @@ final class FetchingConsumer {
                     .setForgottenTopicsData(List.of(forgotten));
             sent.putAll(offsets);
         }
-        handler.answer(request, new Call(handler.versions(), VERSION, 1, connection, replies::add));
+        handler.handle(request, new Call(handler.versions(), VERSION, 1, connection, replies::add));
     }
 
     boolean hasResponse() {

@@ -10,7 +10,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.features.FencingRecordService;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.metrics.Metrics;
 import io.mlog.model.TopicId;
@@ -105,7 +105,7 @@ class SelfCheckTest {
 
     @Test
     void thatItIsCutOffIsTold() {
-        records.cutOff(From.METADATA, _ -> true, "ask the others");
+        records.fence(Cause.METADATA, _ -> true, "ask the others");
 
         assertThat(only(Kind.CUT_OFF)).contains("writes are rejected");
     }

@@ -43,10 +43,10 @@ public final class FencingRecordService implements RecordService {
     private final RecordService records;
     private final Map<Long, WaitingProduce> waiting = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
-    private volatile Map<From, Fence> fences = Map.of(); // replaced while the monitor is held
+    private volatile Map<Cause, Fence> fences = Map.of(); // replaced while the monitor is held
 
     /** The causes for which writes are fenced. */
-    public enum From {
+    public enum Cause {
         METADATA,
         DISK,
         /** The broker uploads its last records before it stops. */
@@ -58,7 +58,7 @@ public final class FencingRecordService implements RecordService {
     /** The partitions that other brokers may lead, and why writes to them are rejected here. */
     private record Fence(Predicate<TopicPartition> partitions, String reason) {}
 
-    /** Delegates every call to {@code records} until {@link #cutOff} is called. */
+    /** Delegates every call to {@code records} until {@link #fence} is called. */
     public FencingRecordService(RecordService records) {
         this.records = records;
     }
@@ -71,7 +71,7 @@ public final class FencingRecordService implements RecordService {
      * @param partitions the partitions that another broker may lead; a request with any of them is
      *     rejected
      */
-    public void cutOff(From cause, Predicate<TopicPartition> partitions, String reason) {
+    public void fence(Cause cause, Predicate<TopicPartition> partitions, String reason) {
         change(next -> next.put(cause, new Fence(partitions, reason)));
         new TreeMap<>(waiting)
                 .values()
@@ -80,19 +80,19 @@ public final class FencingRecordService implements RecordService {
     }
 
     /** Accepts writes again, unless another cause remains. */
-    public void rejoined(From cause) {
+    public void unfence(Cause cause) {
         change(next -> next.remove(cause));
     }
 
-    private synchronized void change(Consumer<Map<From, Fence>> change) {
-        Map<From, Fence> next = new EnumMap<>(From.class);
+    private synchronized void change(Consumer<Map<Cause, Fence>> change) {
+        Map<Cause, Fence> next = new EnumMap<>(Cause.class);
         next.putAll(fences);
         change.accept(next);
         fences = next;
     }
 
     /** Whether writes are fenced for that cause. */
-    public boolean isCutOff(From cause) {
+    public boolean isFenced(Cause cause) {
         return fences.containsKey(cause);
     }
 

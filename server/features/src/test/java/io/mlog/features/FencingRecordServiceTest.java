@@ -3,7 +3,7 @@ package io.mlog.features;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.producer.SavedProducer;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
@@ -39,14 +39,14 @@ class FencingRecordServiceTest {
     void whatWaitsForOthersIsRefusedWhenThisBrokerIsCutOff() {
         produce(Acks.ALL);
         assertThat(answers).isEmpty();
-        records.cutOff(From.METADATA, _ -> true, "nobody is there");
+        records.fence(Cause.METADATA, _ -> true, "nobody is there");
         assertThat(answers).containsExactly(refusals("nobody is there"));
     }
 
     @Test
     void anAnswerThatComesLaterIsNotGivenTwice() {
         produce(Acks.ALL);
-        records.cutOff(From.METADATA, _ -> true, "nobody is there");
+        records.fence(Cause.METADATA, _ -> true, "nobody is there");
         behind.waiting.getFirst().accept(List.of());
         assertThat(answers).hasSize(1);
     }
@@ -55,13 +55,13 @@ class FencingRecordServiceTest {
     void whatWasAnsweredIsNotRefusedLater() {
         produce(Acks.ALL);
         behind.waiting.getFirst().accept(List.of());
-        records.cutOff(From.METADATA, _ -> true, "nobody is there");
+        records.fence(Cause.METADATA, _ -> true, "nobody is there");
         assertThat(answers).containsExactly(List.of());
     }
 
     @Test
     void nothingIsWrittenWhileItIsCutOff() {
-        records.cutOff(From.METADATA, _ -> true, "nobody is there");
+        records.fence(Cause.METADATA, _ -> true, "nobody is there");
         for (Acks acks : Acks.values()) {
             produce(acks);
         }
@@ -71,8 +71,8 @@ class FencingRecordServiceTest {
 
     @Test
     void itWritesAgainOnceItHasRejoined() {
-        records.cutOff(From.METADATA, _ -> true, "nobody is there");
-        records.rejoined(From.METADATA);
+        records.fence(Cause.METADATA, _ -> true, "nobody is there");
+        records.unfence(Cause.METADATA);
         produce(Acks.ALL);
         assertThat(answers).isEmpty();
         behind.waiting.getFirst().accept(List.of());
@@ -81,9 +81,9 @@ class FencingRecordServiceTest {
 
     @Test
     void itStaysCutOffUntilItHasBothBack() {
-        records.cutOff(From.DISK, _ -> true, "the disk stands still");
-        records.cutOff(From.METADATA, _ -> true, "nobody is there");
-        records.rejoined(From.METADATA);
+        records.fence(Cause.DISK, _ -> true, "the disk stands still");
+        records.fence(Cause.METADATA, _ -> true, "nobody is there");
+        records.unfence(Cause.METADATA);
         produce(Acks.ALL);
         assertThat(answers).containsExactly(refusals("the disk stands still"));
     }
@@ -91,7 +91,7 @@ class FencingRecordServiceTest {
     @Test
     void whatOnlyThisBrokerHasIsWrittenAndWaitedFor() {
         produce(Acks.ALL);
-        records.cutOff(From.DISK, name -> name.topic().equals("elsewhere"), "ask the others");
+        records.fence(Cause.DISK, name -> name.topic().equals("elsewhere"), "ask the others");
         produce(Acks.ALL);
 
         assertThat(answers).isEmpty();

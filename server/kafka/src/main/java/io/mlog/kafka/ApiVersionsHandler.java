@@ -79,7 +79,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
     }
 
     @Override
-    public void answer(ApiVersionsRequestData request, Call call) {
+    public void handle(ApiVersionsRequestData request, Call call) {
         if (call.version() >= FIRST_WITH_SOFTWARE) {
             String name = request.clientSoftwareName();
             String version = request.clientSoftwareVersion();

@@ -66,7 +66,7 @@ final class GroupRequestHandler implements ApiHandler<byte[]> {
     }
 
     @Override
-    public void answer(byte[] request, Call call) {
+    public void handle(byte[] request, Call call) {
         GroupCaller caller =
                 new GroupCaller(
                         call.clientId(), call.connection().remoteAddress().host(), call.caller());

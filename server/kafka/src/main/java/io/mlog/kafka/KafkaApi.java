@@ -220,7 +220,7 @@ public final class KafkaApi {
      * @param why a human-readable reason
      * @param reply called exactly once, before this method returns
      */
-    public void refuse(
+    public void reject(
             ByteBuffer beginning,
             String why,
             KafkaConnection connection,
@@ -238,7 +238,7 @@ public final class KafkaApi {
                     }
                     call.identify();
                     call.failed("", ErrorCode.MESSAGE_TOO_LARGE.kafkaCode());
-                    call.guard(() -> handler.refuse(request, call, why));
+                    call.guard(() -> handler.reject(request, call, why));
                 });
     }
 
@@ -354,13 +354,13 @@ public final class KafkaApi {
             ByteBuffer unread = body;
             String why = "request of " + sizeBytes + " bytes rejected: " + e.reason();
             call.failed("", e.code().kafkaCode());
-            call.guard(() -> handler.refuse(unread, call, why));
+            call.guard(() -> handler.reject(unread, call, why));
             return;
         } catch (RuntimeException e) {
             call.close("malformed request of " + sizeBytes + " bytes: " + e);
             return;
         }
-        call.guard(() -> handler.answer(parsed, call));
+        call.guard(() -> handler.handle(parsed, call));
     }
 
     /** For a request that is rejected without being parsed. */

@@ -78,11 +78,11 @@ final class LazyShareHandlers {
         private static <Q> Consumer<Call> bind(
                 ApiHandler<Q> handler, Readable request, short version) {
             Q parsed = handler.parse(request, version);
-            return call -> handler.answer(parsed, call);
+            return call -> handler.handle(parsed, call);
         }
 
         @Override
-        public void answer(Consumer<Call> request, Call call) {
+        public void handle(Consumer<Call> request, Call call) {
             request.accept(call);
         }
     }

@@ -46,7 +46,7 @@ final class FetchSessionsTest {
         open(b, 1);
         open(c, 1);
 
-        assertThat(plan(d, 0, 0, 5)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(d, 0, 0, 5)).isInstanceOf(FetchPlan.Sessionless.class);
         assertThat(goesOn(a, first, 1)).isTrue();
         assertThat(sessions.size()).isEqualTo(3);
         assertThat(sessions.evictions()).isZero();
@@ -82,7 +82,7 @@ final class FetchSessionsTest {
             goesOn(c, 3, epoch);
         }
 
-        assertThat(plan(d, 0, 0, 4)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(d, 0, 0, 4)).isInstanceOf(FetchPlan.Sessionless.class);
         open(d, 5);
 
         assertThat(goesOn(b, 2, 4)).as("the smallest").isFalse();
@@ -97,17 +97,17 @@ final class FetchSessionsTest {
         open(c, 1);
         pass(1);
 
-        assertThat(plan(d, 0, 0, 50)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(d, 0, 0, 50)).isInstanceOf(FetchPlan.Sessionless.class);
     }
 
     @Test
     void partitionsAreCountedOverAllSessions() {
         open(a, 60);
-        assertThat(plan(b, 0, 0, 41)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(b, 0, 0, 41)).isInstanceOf(FetchPlan.Sessionless.class);
         open(b, 40);
         assertThat(sessions.partitions()).isEqualTo(100);
 
-        assertThat(plan(c, 0, 0, 1)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(c, 0, 0, 1)).isInstanceOf(FetchPlan.Sessionless.class);
         b.whenClosed.run();
         open(c, 40);
         assertThat(sessions.partitions()).isEqualTo(100);
@@ -124,9 +124,9 @@ final class FetchSessionsTest {
         assertThat(counted.plan(wants(50).setSessionEpoch(0), false, a))
                 .isInstanceOf(FetchPlan.InSession.class);
         assertThat(counted.plan(wants(1).setSessionEpoch(0), false, b))
-                .isInstanceOf(FetchPlan.Whole.class);
+                .isInstanceOf(FetchPlan.Sessionless.class);
         assertThat(counted.plan(wants(50).setSessionEpoch(-1), false, c))
-                .isInstanceOf(FetchPlan.Whole.class);
+                .isInstanceOf(FetchPlan.Sessionless.class);
         assertThat(memory.usedBytes(kind)).isEqualTo(memory.shareBytes(kind));
 
         memory.add(kind, 20_000);
@@ -139,23 +139,23 @@ final class FetchSessionsTest {
         int one = open(a, 59);
         assertThat(plan(a, one, 1, 60)).as("one more").isInstanceOf(FetchPlan.InSession.class);
         assertThat(plan(a, one, 2, 61))
-                .isEqualTo(new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
+                .isEqualTo(new FetchPlan.Rejected(Errors.FETCH_SESSION_ID_NOT_FOUND));
         assertThat(sessions.size()).isZero();
         assertThat(sessions.partitions()).isZero();
-        assertThat(plan(b, 0, 0, 61)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(b, 0, 0, 61)).isInstanceOf(FetchPlan.Sessionless.class);
     }
 
     @Test
     void anImplicitSessionUsesOnlySpareMemoryAndEndsWithItsConnection() {
         assertThat(plan(a, 0, -1, 60)).isInstanceOf(FetchPlan.Implicit.class);
-        assertThat(plan(b, 0, -1, 60)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(b, 0, -1, 60)).isInstanceOf(FetchPlan.Sessionless.class);
         assertThat(sessions.size()).isZero();
         long bytes = sessions.heapBytes();
 
         open(c, 60);
         assertThat(sessions.heapBytes()).isEqualTo(bytes);
         assertThat(sessions.evictions()).isZero();
-        assertThat(plan(a, 0, -1, 60)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(plan(a, 0, -1, 60)).isInstanceOf(FetchPlan.Sessionless.class);
 
         assertThat(plan(a, 0, -1, 40)).isInstanceOf(FetchPlan.Implicit.class);
         a.whenClosed.run();
@@ -167,7 +167,7 @@ final class FetchSessionsTest {
         FetchRequestData request = wants(20);
         request.topics().getFirst().partitions().getLast().setPartition(0);
 
-        assertThat(sessions.plan(request, false, a)).isInstanceOf(FetchPlan.Whole.class);
+        assertThat(sessions.plan(request, false, a)).isInstanceOf(FetchPlan.Sessionless.class);
         assertThat(sessions.heapBytes()).isZero();
     }
 

@@ -175,7 +175,7 @@ final class ShareAcknowledgeTest {
         for (ApiMessage request :
                 List.of(fetch(1, List.of(), List.of(), types), acknowledge(1, types))) {
             ByteBuffer frame = KafkaExchange.frame(ApiKeys.forId(request.apiKey()), 2, request);
-            kafka.api.refuse(frame, "too long", kafka.connection, kafka.replies::add);
+            kafka.api.reject(frame, "too long", kafka.connection, kafka.replies::add);
         }
 
         assertThat(error(client.fetched())).isEqualTo(Errors.POLICY_VIOLATION);

@@ -112,7 +112,7 @@ final class TooLongRequestTest {
 
     private KafkaReply refuse(ByteBuffer beginning) {
         List<KafkaReply> replies = new ArrayList<>();
-        kafka.api.refuse(beginning, "too long", kafka.connection, replies::add);
+        kafka.api.reject(beginning, "too long", kafka.connection, replies::add);
         assertThat(replies).hasSize(1);
         return replies.getFirst();
     }

@@ -179,12 +179,12 @@ final class FetchedPart implements RemoteWait {
                 && wanted.offset() >= partition.log().logStartOffset()
                 && partition
                         .log()
-                        .isAtHand(wanted.offset(), Math.min(command.maxBytes(), wanted.maxBytes()));
+                        .canReadWithoutBlocking(wanted.offset(), Math.min(command.maxBytes(), wanted.maxBytes()));
     }
 
     boolean lacksTransactions() {
         ReplicaReader stable = stableReader();
-        return stable != null && !stable.areTransactionsAtHand(wanted.offset());
+        return stable != null && !stable.areTransactionsLoaded(wanted.offset());
     }
 
     /** Blocks on the disk. */

@@ -1,4 +1,5 @@
 package io.mlog.partitions;
+import io.mlog.services.Retry;
 
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FollowerRules;
@@ -27,7 +28,7 @@ final class FollowerReplica implements Role {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
     /** How long a follower waits after a fetch response that it could not append. */
-    private static final long PAUSE_MS = 1000;
+    private static final Retry PAUSE = Retry.every(1000);
 
     private final ReplicaState replica;
     private final FetchTarget partition;
@@ -107,14 +108,14 @@ final class FollowerReplica implements Role {
 
     /** Called after the replica has taken this role. Makes the log durable and starts fetching. */
     void begin(PartitionView view) {
-        replica.flushUnlessSafe();
+        replica.flushUnlessDurable();
         if (!replica.tiered().remote().isEmpty() && replica.tiered().policy().isDisabled()) {
             // The leader deletes the remote log based on the start offset that followers report.
             requiredLogStartOffset = replica.log().logStartOffset();
             replica.saveLogStartSoon();
         }
         corrupt =
-                replica.log().isDamaged()
+                replica.log().isCorrupt()
                         && !view.isr().contains(replica.context().self().brokerId());
         rebuildIfOutsideMaximalIsr();
         fetchable();
@@ -133,7 +134,7 @@ final class FollowerReplica implements Role {
      * complete again, because nothing is fetched during the reset.
      */
     private void rebuildIfOutsideMaximalIsr() {
-        if (!corrupt || replica.countedOn() || !replica.repair().needsRebuild()) {
+        if (!corrupt || replica.isInSyncOrEligible() || !replica.repair().needsRebuild()) {
             return;
         }
         corrupt = false;
@@ -186,7 +187,7 @@ final class FollowerReplica implements Role {
         if (durableStart < Math.min(requiredLogStartOffset, replica.log().logStartOffset())) {
             return Optional.empty();
         }
-        return paused || restarting || corrupt || !replica.isSafe()
+        return paused || restarting || corrupt || !replica.isDurable()
                 ? Optional.empty()
                 : Optional.of(
                         new FetchPosition(
@@ -227,7 +228,7 @@ final class FollowerReplica implements Role {
                 && !truncating
                 && !paused
                 && !restarting
-                && rules.takes(
+                && rules.acceptsResponse(
                         requested.leaderId(),
                         requested.leaderEpoch(),
                         requested.fetchOffset(),
@@ -388,9 +389,9 @@ final class FollowerReplica implements Role {
 
     private void appendCopied(ByteBuffer batches) {
         try {
-            replica.log().appendCopied(batches, replica.nowMs(), replica.mayBuffer());
+            replica.log().appendAsFollower(batches, replica.nowMs(), replica.mayBuffer());
         } finally {
-            replica.flushUnlessSafe();
+            replica.flushUnlessDurable();
         }
     }
 
@@ -410,7 +411,7 @@ final class FollowerReplica implements Role {
         replica.highWatermark().raise(Math.min(leaderHighWatermark, logEndOffset));
         replica.highWatermark().raise(replica.log().logStartOffset());
         boolean reached = leaderHighWatermark >= 0 && leaderHighWatermark <= logEndOffset;
-        replica.publishToConsumers(reached || replica.everTold());
+        replica.publishToConsumers(reached || replica.highWatermarkWasPublished());
     }
 
     /**
@@ -431,12 +432,12 @@ final class FollowerReplica implements Role {
     // ---- truncation
 
     @Override
-    public boolean isCutting() {
+    public boolean isTruncating() {
         return truncating;
     }
 
     @Override
-    public void awaitCut() {
+    public void awaitTruncation() {
         while (truncating) {
             truncationEnded.awaitUninterruptibly();
         }
@@ -459,7 +460,7 @@ final class FollowerReplica implements Role {
             }
             replica.highWatermark().truncated(replica.log().logEndOffset());
             replica.highWatermark().raise(replica.log().logStartOffset());
-            replica.publishToConsumers(replica.everTold());
+            replica.publishToConsumers(replica.highWatermarkWasPublished());
             if (failure != null) {
                 handleTruncationFailure(failure);
             }
@@ -495,7 +496,7 @@ final class FollowerReplica implements Role {
     /** Pauses after a temporary failure such as a full disk. An offline log stays offline. */
     private void failed(MlogException failure) {
         if (replica.log().offlineReason().isPresent()) {
-            replica.goneOffline(failure);
+            replica.markOffline(failure);
         } else {
             LOG.warn("replication of {} is paused: {}", replica.name(), failure.reason());
             pause();
@@ -504,7 +505,7 @@ final class FollowerReplica implements Role {
 
     private void pause() {
         paused = true;
-        replica.context().timer().after(PAUSE_MS, () -> replica.locked(this::resume));
+        replica.context().timer().after(PAUSE.delayMs(1), () -> replica.locked(this::resume));
     }
 
     private void resume() {

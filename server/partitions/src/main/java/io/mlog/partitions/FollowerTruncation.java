@@ -72,7 +72,7 @@ record FollowerTruncation(
         } else {
             lost.save(replica);
             Undeletion undeletion = replica.undeletion();
-            if (undeletion != null && lost.isEmpty() && !replica.log().isDamaged()) {
+            if (undeletion != null && lost.isEmpty() && !replica.log().isCorrupt()) {
                 undeletion.saveFrom(offset, replica.log());
             }
         }
@@ -96,7 +96,7 @@ record FollowerTruncation(
         PartitionLog log = replica.log();
         long committed = replica.readableEnd();
         long start = Math.min(leadersStart, committed);
-        if (!log.held().isActive() || log.isDamaged() || start < log.logStartOffset()) {
+        if (!log.held().isActive() || log.isCorrupt() || start < log.logStartOffset()) {
             return;
         }
         try {

@@ -91,7 +91,7 @@ final class LeaderReplica implements Role {
                         replica.nowMs());
         leadership.avoid(replica.slowDisks().avoided());
         leadership.deletedBefore(replica.tiered().startOffset());
-        replica.flushUnlessSafe();
+        replica.flushUnlessDurable();
         logMoved();
     }
 
@@ -120,8 +120,8 @@ final class LeaderReplica implements Role {
 
     /** Called when the log end offset or the flushed offset has advanced. */
     void logMoved() {
-        leadership.local(
-                replica.flushesBeforeItCounts() ? Durability.GROUP : Durability.OS,
+        leadership.updateLocalLog(
+                replica.flushesBeforeCommit() ? Durability.GROUP : Durability.OS,
                 replica.log().flushedOffset(),
                 replica.log().logEndOffset());
         applyDecisions();
@@ -129,7 +129,7 @@ final class LeaderReplica implements Role {
 
     /** Whether the high watermark includes everything that earlier leaders have committed. */
     boolean isSettled() {
-        return leadership.settled();
+        return leadership.hasReachedEpochStart();
     }
 
     /** See {@link io.mlog.partitions.flush.Prefetchable#prefetch}. Any thread. */
@@ -200,7 +200,7 @@ final class LeaderReplica implements Role {
         if (!(replica.link() instanceof LinkView.Writable)) {
             linked().advanced();
         }
-        publish(leadership.settled());
+        publish(leadership.hasReachedEpochStart());
         if (deletions != null) {
             deletions.release(leadership.lowWatermark(replica.log().durableLogStartOffset()));
         }
@@ -230,7 +230,7 @@ final class LeaderReplica implements Role {
 
     /** Wakes the followers that have not seen the present log end or high watermark. */
     private void wakeFollowers() {
-        followerFetches.wake(replica.log().logEndOffset(), replica.toldHighWatermark());
+        followerFetches.wake(replica.log().logEndOffset(), replica.publishedHighWatermark());
     }
 
     /** The waiting fetches of followers. */
@@ -261,11 +261,11 @@ final class LeaderReplica implements Role {
      * Fails the waiting requests and removes the listeners, because this leader commits nothing
      * more.
      */
-    void refuseWaiting(ErrorCode error, String message) {
+    void failWaitingRequests(ErrorCode error, String message) {
         endListeners();
-        produces.refuse(error, message);
+        produces.failAll(error, message);
         if (deletions != null) {
-            deletions.refuse(error, message);
+            deletions.failAll(error, message);
         }
     }
 
@@ -364,7 +364,7 @@ final class LeaderReplica implements Role {
     /** Starts to replicate and flush the batches that were just appended. */
     void appended() {
         wakeFollowers();
-        if (replica.flushesBeforeItCounts()) {
+        if (replica.flushesBeforeCommit()) {
             replica.flushSoon();
         } else {
             logMoved();
@@ -446,7 +446,7 @@ final class LeaderReplica implements Role {
         long end = replica.highWatermark().value();
         boolean mayBeCommitted =
                 offset == -1 || (offset > end && offset <= leadership.epochStart());
-        if (mayBeCommitted && !leadership.settled()) {
+        if (mayBeCommitted && !leadership.hasReachedEpochStart()) {
             throw new MlogException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "the high watermark of %s is not known yet in leader epoch %d; retry"
@@ -528,9 +528,9 @@ final class LeaderReplica implements Role {
                 replica.tickRequest());
     }
 
-    /** See {@link LeaderState#rests}. */
-    boolean rests(Predicate<FetchHeartbeat> alive) {
-        return leadership.rests(alive);
+    /** See {@link LeaderState#isIdle}. */
+    boolean isIdle(Predicate<FetchHeartbeat> alive) {
+        return leadership.isIdle(alive);
     }
 
     /**
@@ -547,7 +547,7 @@ final class LeaderReplica implements Role {
      * record, and it is committed.
      */
     Optional<Integer> readerOf(long offset, IntPredicate wanted) {
-        if (offset > replica.toldHighWatermark()) {
+        if (offset > replica.publishedHighWatermark()) {
             return Optional.empty();
         }
         return leadership.followers(replica.nowMs()).stream()

@@ -121,7 +121,7 @@ final class LinkedLeader {
 
     private void append(ByteBuffer batches) {
         try {
-            log.appendCopied(batches, replica.nowMs());
+            log.appendAsFollower(batches, replica.nowMs());
         } finally {
             leader.appended();
         }
@@ -170,9 +170,9 @@ final class LinkedLeader {
     }
 
     private void retry(MlogException failure, Runnable step) {
-        replica.countRefusal(failure.code(), failure.reason());
+        replica.countRejection(failure.code(), failure.reason());
         if (log.offlineReason().isPresent()) {
-            replica.goneOffline(failure);
+            replica.markOffline(failure);
         } else {
             later(step);
         }
@@ -275,7 +275,7 @@ final class LinkedLeader {
                 replica.saveLogStartSoon();
                 leader.followerFetches().wakeAll();
             } catch (MlogException offline) {
-                replica.goneOffline(offline);
+                replica.markOffline(offline);
             }
         }
     }

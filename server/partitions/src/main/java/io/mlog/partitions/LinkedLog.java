@@ -141,7 +141,7 @@ public final class LinkedLog {
                     : Optional.empty();
         } catch (MlogException failure) {
             if (replica.log().offlineReason().isPresent()) {
-                replica.goneOffline(failure);
+                replica.markOffline(failure);
             }
             throw failure;
         } finally {

@@ -142,7 +142,7 @@ public final class LocalRecords implements RecordService {
         try (WorkMemory workMemory = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
             InternalTopics.refuse(part.partition().topic(), "records cannot be written to it");
             Partition partition = found == null ? partitionOrThrow(part.partition()) : found;
-            Optional<AppendOutcome.Refused> rejection = partition.writer().refusal();
+            Optional<AppendOutcome.Refused> rejection = partition.writer().rejection();
             if (rejection.isPresent()) {
                 reject(rejection.get(), part.partition(), index, operation);
                 return;
@@ -187,7 +187,7 @@ public final class LocalRecords implements RecordService {
         // After NOT_ENOUGH_REPLICAS, every client knows that the batch is not stored, and retries.
         ErrorCode code =
                 WorkMemory.isBusy(rejection) ? ErrorCode.NOT_ENOUGH_REPLICAS : rejection.code();
-        operation.refuse(index, partition, code, rejection.reason());
+        operation.reject(index, partition, code, rejection.reason());
     }
 
     private void validate(
@@ -306,7 +306,7 @@ public final class LocalRecords implements RecordService {
         ProduceCommand.InTransaction transaction = command.transaction();
         if (BatchHeader.transactional(batches, batches.position())) {
             if (transaction == null) {
-                operation.refuse(
+                operation.reject(
                         index,
                         name,
                         ErrorCode.INVALID_RECORD,
@@ -384,7 +384,7 @@ public final class LocalRecords implements RecordService {
             TopicPartition partition,
             int index,
             ProduceOperation operation) {
-        operation.refuse(index, partition, rejection.error(), rejection.message());
+        operation.reject(index, partition, rejection.error(), rejection.message());
     }
 
     private static PartitionProduced produced(

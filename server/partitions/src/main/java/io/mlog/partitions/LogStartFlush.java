@@ -47,7 +47,7 @@ final class LogStartFlush implements FlushTarget {
 
     private void failed(MlogException failure) {
         if (replica.log().offlineReason().isPresent()) {
-            replica.locked(() -> replica.goneOffline(failure));
+            replica.locked(() -> replica.markOffline(failure));
         } else if (!retrying) {
             LOG.debug(
                     "saving the log start offset of {} is retried: {}",

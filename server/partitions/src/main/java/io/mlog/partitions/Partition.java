@@ -141,7 +141,7 @@ public final class Partition implements FetchTarget, Prefetchable {
         replica.locked(() -> {
             replica.settings(settings);
             replica.log().updateConfig(logConfig);
-            replica.flushUnlessSafe();
+            replica.flushUnlessDurable();
             if (replica.role() instanceof LeaderReplica leader) {
                 leader.logMoved();
             }
@@ -154,7 +154,7 @@ public final class Partition implements FetchTarget, Prefetchable {
      */
     public void apply(PartitionView view) {
         replica.locked(() -> {
-            replica.role().awaitCut();
+            replica.role().awaitTruncation();
             Role before = replica.role();
             boolean older =
                     view.leaderEpoch() < before.leaderEpoch()
@@ -182,7 +182,7 @@ public final class Partition implements FetchTarget, Prefetchable {
 
     private void applyRole(Role before, PartitionView view) {
         replica.allInSync(view.isr().size() == view.replicas().size());
-        replica.countedOn(view.countsOn(replica.context().self().brokerId()));
+        replica.isInSyncOrEligible(view.countsOn(replica.context().self().brokerId()));
         replica.link(view.link());
         // No leader in this cluster has admitted the producers of a link's source, so the memory
         // budget must be able to evict them.
@@ -238,9 +238,9 @@ public final class Partition implements FetchTarget, Prefetchable {
     private void stopLeading(@Nullable LeaderReplica former, Role next) {
         replica.become(next);
         if (former != null) {
-            former.refuseWaiting(ErrorCode.NOT_LEADER, replica.notLeading());
+            former.failWaitingRequests(ErrorCode.NOT_LEADER, replica.notLeading());
         }
-        replica.publishToConsumers(replica.everTold());
+        replica.publishToConsumers(replica.highWatermarkWasPublished());
     }
 
     // ---- time and disk
@@ -273,7 +273,7 @@ public final class Partition implements FetchTarget, Prefetchable {
         replica.lock();
         try {
             return replica.stopped() == null
-                    ? leader.rests(alive)
+                    ? leader.isIdle(alive)
                     : replica.log().offlineReason().isEmpty();
         } finally {
             replica.unlock();
@@ -353,7 +353,7 @@ public final class Partition implements FetchTarget, Prefetchable {
      * be closed or deleted.
      */
     public void awaitLogChange() {
-        replica.locked(() -> replica.role().awaitCut());
+        replica.locked(() -> replica.role().awaitTruncation());
     }
 
     // ---- following
@@ -452,7 +452,7 @@ public final class Partition implements FetchTarget, Prefetchable {
     List<SavedProducer> producers(int maxCount) {
         replica.lock();
         try {
-            if (replica.isCutting()) {
+            if (replica.isTruncating()) {
                 throw new MlogException(ErrorCode.NOT_LEADER, replica.notLeading());
             }
             return replica.producers().list(maxCount, replica.nowMs());
@@ -508,7 +508,7 @@ public final class Partition implements FetchTarget, Prefetchable {
                 leading().map(LeaderStatus::followers).orElse(List.of()),
                 why == null,
                 why == null ? maintenance.problem() : why.message(),
-                replica.refusals().all(),
+                replica.rejections().all(),
                 stability(highWatermark),
                 tiered().status());
     }
@@ -540,7 +540,7 @@ public final class Partition implements FetchTarget, Prefetchable {
             return Optional.of(
                     new PartitionStatus.Stability(
                             stable,
-                            listed && !replica.isCutting()
+                            listed && !replica.isTruncating()
                                     ? replica.producers().inTransaction(TRANSACTIONS_SHOWN)
                                     : List.of()));
         } finally {

@@ -1,4 +1,5 @@
 package io.mlog.partitions;
+import io.mlog.services.Retry;
 
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.MlogException;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionMaintenance implements FlushTarget {
     /** The delay before a flush that failed for lack of disk space is retried. */
-    private static final long FLUSH_RETRY_MS = 1000;
+    private static final Retry FLUSH_RETRY = Retry.every(1000);
 
     private final FlushTicket ticket = new FlushTicket();
     private final ReplicaState replica;
@@ -73,7 +74,7 @@ public final class PartitionMaintenance implements FlushTarget {
      */
     @Override
     public boolean usesJournal() {
-        return replica.stopped() == null && replica.flushesBeforeItCounts();
+        return replica.stopped() == null && replica.flushesBeforeCommit();
     }
 
     @Override
@@ -116,9 +117,9 @@ public final class PartitionMaintenance implements FlushTarget {
     /** Retries after a temporary failure such as a full disk. An offline log stays offline. */
     private void failed(MlogException failure) {
         if (replica.log().offlineReason().isPresent()) {
-            replica.locked(() -> replica.goneOffline(failure));
+            replica.locked(() -> replica.markOffline(failure));
         } else {
-            replica.context().timer().after(FLUSH_RETRY_MS, replica::flushSoon);
+            replica.context().timer().after(FLUSH_RETRY.delayMs(1), replica::flushSoon);
         }
     }
 
@@ -127,7 +128,7 @@ public final class PartitionMaintenance implements FlushTarget {
      * truncates it. Called with the lock held.
      */
     boolean mayChangeLog() {
-        return replica.stopped() == null && !replica.isCutting();
+        return replica.stopped() == null && !replica.isTruncating();
     }
 
     /**

@@ -47,8 +47,8 @@ public final class PartitionWriter implements CoordinatorLog {
      * The error for appends to this replica; empty while appends are accepted. Lets the caller skip
      * the work for a request that would be rejected anyway. Takes no lock.
      */
-    Optional<AppendOutcome.Refused> refusal() {
-        return replica.leads() ? Optional.empty() : Optional.of(replica.refusal());
+    Optional<AppendOutcome.Refused> rejection() {
+        return replica.leads() ? Optional.empty() : Optional.of(replica.rejection());
     }
 
     /**
@@ -84,17 +84,17 @@ public final class PartitionWriter implements CoordinatorLog {
             outcome =
                     replica.stopped() == null && replica.role() instanceof LeaderReplica leader
                             ? asLeader.apply(leader)
-                            : replica.refusal();
+                            : replica.rejection();
         } catch (MlogException failure) {
             outcome = new AppendOutcome.Refused(failure.code(), failure.reason());
             if (replica.log().offlineReason().isPresent()) {
-                replica.goneOffline(failure);
+                replica.markOffline(failure);
             }
         } finally {
             replica.unlock();
         }
         if (outcome instanceof AppendOutcome.Refused(ErrorCode error, String message)) {
-            replica.countRefusal(error, message);
+            replica.countRejection(error, message);
         }
         replica.runDeferred();
         return outcome;
@@ -212,7 +212,7 @@ public final class PartitionWriter implements CoordinatorLog {
                     if (failure == null) {
                         guard.confirm();
                     } else if (MlogException.causeOf(failure) instanceof MlogException rejection) {
-                        replica.countRefusal(rejection.code(), rejection.reason());
+                        replica.countRejection(rejection.code(), rejection.reason());
                     }
                 });
     }
@@ -226,7 +226,7 @@ public final class PartitionWriter implements CoordinatorLog {
             outcome =
                     replica.stopped() == null && replica.role() instanceof LeaderReplica leader
                             ? leader.admission().checkOffsets(producerId, epoch)
-                            : replica.refusal();
+                            : replica.rejection();
         } finally {
             replica.unlock();
         }

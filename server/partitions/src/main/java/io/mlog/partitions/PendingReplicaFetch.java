@@ -124,7 +124,7 @@ final class PendingReplicaFetch implements AdvanceListener {
     }
 
     /** Whether the high watermark is higher than the last one sent to the follower. */
-    boolean isNews(Found found) {
+    boolean hasNewHighWatermark(Found found) {
         return found.highWatermark() > sentHighWatermark;
     }
 
@@ -132,7 +132,7 @@ final class PendingReplicaFetch implements AdvanceListener {
      * Records that this result is sent to the follower. Returns the high watermark that the
      * follower then knows.
      */
-    long told(Found found) {
+    long markSent(Found found) {
         sentHighWatermark = Math.max(sentHighWatermark, found.highWatermark());
         return sentHighWatermark;
     }
@@ -166,14 +166,14 @@ final class PendingReplicaFetch implements AdvanceListener {
     }
 
     /** Marks the fetch as ready to be read. Returns false if it was already marked. */
-    boolean becomesReady() {
+    boolean markReady() {
         boolean first = !ready;
         ready = true;
         endIdle();
         return first;
     }
 
-    void isRead() {
+    void clearReady() {
         ready = false;
     }
 }

@@ -33,7 +33,7 @@ final class ProduceOperation {
         }
     }
 
-    void refuse(int index, TopicPartition partition, ErrorCode error, String message) {
+    void reject(int index, TopicPartition partition, ErrorCode error, String message) {
         settle(index, PartitionProduced.refused(partition, error, message));
     }
 
@@ -83,7 +83,7 @@ final class ProduceOperation {
 
         @Override
         public void failed(ErrorCode error, String message) {
-            refuse(index, partition, error, message);
+            reject(index, partition, error, message);
         }
     }
 }

@@ -55,7 +55,7 @@ final class ProduceWaiters {
     void expire(ErrorCode error, String message) {
         expiryMs = Long.MAX_VALUE;
         for (CommitWaiter expired : waiting.expire(timer.nowMs())) {
-            replica.countRefusal(error, message);
+            replica.countRejection(error, message);
             replica.defer(() -> expired.failed(error, message));
         }
         waiting.nextDeadlineMs().ifPresent(this::scheduleExpiry);
@@ -65,7 +65,7 @@ final class ProduceWaiters {
      * Fails all requests and cancels the timer, which would otherwise fire when this broker no
      * longer leads.
      */
-    void refuse(ErrorCode error, String message) {
+    void failAll(ErrorCode error, String message) {
         if (expiryTimer != null) {
             expiryTimer.cancel();
         }

@@ -71,12 +71,12 @@ final class RebuildingLeader implements Role {
     }
 
     @Override
-    public boolean isCutting() {
+    public boolean isTruncating() {
         return cutting;
     }
 
     @Override
-    public void awaitCut() {
+    public void awaitTruncation() {
         while (cutting) {
             cutEnded.awaitUninterruptibly();
         }
@@ -211,7 +211,7 @@ final class RebuildingLeader implements Role {
             at += BatchHeader.sizeBytes(batches, at);
         }
         if (at < batches.limit()) {
-            log.appendCopied(batches.position(at), replica.nowMs());
+            log.appendAsFollower(batches.position(at), replica.nowMs());
         }
     }
 
@@ -232,14 +232,14 @@ final class RebuildingLeader implements Role {
                 cutEnded.signalAll();
                 replica.highWatermark().truncated(replica.log().logEndOffset());
                 replica.highWatermark().raise(replica.log().logStartOffset());
-                replica.publishToConsumers(replica.everTold());
+                replica.publishToConsumers(replica.highWatermarkWasPublished());
             });
         }
     }
 
     private void failed(Exception failure) {
         if (failure instanceof MlogException refusal && replica.log().offlineReason().isPresent()) {
-            replica.locked(() -> replica.goneOffline(refusal));
+            replica.locked(() -> replica.markOffline(refusal));
             return;
         }
         if (problem.isEmpty()) {

@@ -59,9 +59,9 @@ final class ReplicaReader implements FetchSource {
             fetched = readable(request, command, maxBytes, atLeastOneBatch, wait);
         }
         if (fetched.error() != ErrorCode.NONE) {
-            replica.countRefusal(fetched.error(), String.valueOf(fetched.message()));
+            replica.countRejection(fetched.error(), String.valueOf(fetched.message()));
             if (fetched.error() == ErrorCode.STORAGE_ERROR
-                    && replica.log().isDamaged()
+                    && replica.log().isCorrupt()
                     && replica.stopped() == null) {
                 // The fetch waits for the repair, as it does after a failed download.
                 wait.missed(new RemoteTier.Read.Failed(String.valueOf(fetched.message())));
@@ -127,7 +127,7 @@ final class ReplicaReader implements FetchSource {
      * Whether the aborted transactions from {@code offset} on are known without the disk. Takes no
      * lock.
      */
-    boolean areTransactionsAtHand(long offset) {
+    boolean areTransactionsLoaded(long offset) {
         return replica.log().stable().isAtHand(offset, replica.firstTransactional());
     }
 
@@ -170,7 +170,7 @@ final class ReplicaReader implements FetchSource {
         if (!leads && !allowFollower) {
             return notLeader();
         }
-        if (!leads && !replica.countedOn()) {
+        if (!leads && !replica.isInSyncOrEligible()) {
             // It may still have records whose deletion was acknowledged without it (R13).
             return rejected(
                     ErrorCode.NOT_LEADER,
@@ -288,7 +288,7 @@ final class ReplicaReader implements FetchSource {
      */
     long latestOffset(Isolation isolation) {
         replica.requireLeader();
-        long highWatermark = replica.toldHighWatermark();
+        long highWatermark = replica.publishedHighWatermark();
         if (highWatermark == HighWatermark.UNKNOWN) {
             throw new MlogException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
@@ -424,7 +424,7 @@ final class ReplicaReader implements FetchSource {
                     wrongLeadership(leaderEpoch) == null
                             && replica.tiered().startOffset() <= seenLogStart
                             && replica.log().logEndOffset() <= seenLogEnd
-                            && replica.toldHighWatermark() <= sentHighWatermark;
+                            && replica.publishedHighWatermark() <= sentHighWatermark;
             if (waits && replica.role() instanceof LeaderReplica leader) {
                 leader.followerFetches().add(fetch, seenLogEnd, sentHighWatermark);
             }
@@ -492,7 +492,7 @@ final class ReplicaReader implements FetchSource {
     }
 
     private PartitionFetched found(RecordsSlice records, List<AbortedTransaction> aborted) {
-        long highWatermark = replica.toldHighWatermark();
+        long highWatermark = replica.publishedHighWatermark();
         return new PartitionFetched(
                 replica.name(),
                 ErrorCode.NONE,
@@ -519,7 +519,7 @@ final class ReplicaReader implements FetchSource {
      * instead of the partition's log start offset.
      */
     private PartitionFetched notInLocalLog(String message) {
-        long highWatermark = replica.toldHighWatermark();
+        long highWatermark = replica.publishedHighWatermark();
         return new PartitionFetched(
                 replica.name(),
                 ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -538,7 +538,7 @@ final class ReplicaReader implements FetchSource {
 
     private PartitionFetched emptyResponse(
             ErrorCode error, @Nullable String message, Optional<OffsetAndEpoch> divergence) {
-        long highWatermark = replica.toldHighWatermark();
+        long highWatermark = replica.publishedHighWatermark();
         return new PartitionFetched(
                 replica.name(),
                 error,

@@ -70,27 +70,27 @@ public final class ReplicaRepair {
 
     /** Whether corruption was found that no attempt has considered. */
     public boolean isDue() {
-        return replica.log().isDamaged() && result().isEmpty();
+        return replica.log().isCorrupt() && result().isEmpty();
     }
 
     /** Whether the replica is, or has been, corrupt since it was opened. */
     public boolean wasCorrupt() {
-        return replica.log().damageReports() > 0;
+        return replica.log().corruptionReportCount() > 0;
     }
 
     /** The outcome of the last attempt, while it describes all corruption of the log. */
     public Optional<RepairResult> result() {
         Attempt attempt = last;
         return attempt != null
-                        && replica.log().isDamaged()
-                        && attempt.reports == replica.log().damageReports()
+                        && replica.log().isCorrupt()
+                        && attempt.reports == replica.log().corruptionReportCount()
                 ? Optional.of(attempt.result)
                 : Optional.empty();
     }
 
     /** Whether only a new copy of the whole log can make this replica intact. */
     public boolean needsRebuild() {
-        return (truncationFailed && replica.log().isDamaged())
+        return (truncationFailed && replica.log().isCorrupt())
                 || result().filter(result -> !result.obstacle().isEmpty()).isPresent();
     }
 
@@ -104,15 +104,15 @@ public final class ReplicaRepair {
     /** Whether a repair may still correct a producer state that was built from corrupt data. */
     boolean mayCompleteProducerState() {
         return replica.log().isProducerStateIncomplete()
-                && replica.log().isDamaged()
+                && replica.log().isCorrupt()
                 && result().filter(RepairResult::isLoss).isEmpty();
     }
 
     boolean shouldResign() {
-        return replica.log().isDamaged()
+        return replica.log().isCorrupt()
                 && (needsRebuild()
                         || (blocksCommits()
-                                && replica.toldHighWatermark() != HighWatermark.UNKNOWN));
+                                && replica.publishedHighWatermark() != HighWatermark.UNKNOWN));
     }
 
     /** The log cannot be truncated where it diverges from the leader's. */
@@ -123,7 +123,7 @@ public final class ReplicaRepair {
     /** The error for a consumer: retriable, unless the records exist nowhere. */
     ErrorCode consumerError(ErrorCode found) {
         return found == ErrorCode.CORRUPT_MESSAGE
-                        && replica.log().isDamaged()
+                        && replica.log().isCorrupt()
                         && result().filter(RepairResult::isLoss).isEmpty()
                 ? ErrorCode.STORAGE_ERROR
                 : found;
@@ -137,7 +137,7 @@ public final class ReplicaRepair {
         if (replica.stopped() != null) {
             return Optional.empty();
         }
-        long reports = replica.log().damageReports();
+        long reports = replica.log().corruptionReportCount();
         Optional<RepairResult> result;
         try {
             var self =
@@ -167,14 +167,14 @@ public final class ReplicaRepair {
 
     private void goOfflineAfter(MlogException failure) {
         if (replica.log().offlineReason().isPresent()) {
-            replica.locked(() -> replica.goneOffline(failure));
+            replica.locked(() -> replica.markOffline(failure));
         }
     }
 
     private boolean roll() {
         boolean[] rolled = {false};
         replica.locked(() -> {
-            if (replica.stopped() == null && !replica.isCutting()) {
+            if (replica.stopped() == null && !replica.isTruncating()) {
                 replica.log().roll();
                 rolled[0] = true;
             }
@@ -183,19 +183,19 @@ public final class ReplicaRepair {
     }
 
     private void attempted() {
-        if (replica.stopped() != null || replica.isCutting()) {
+        if (replica.stopped() != null || replica.isTruncating()) {
             return;
         }
-        if (!replica.log().isDamaged()) {
+        if (!replica.log().isCorrupt()) {
             truncationFailed = false;
             try {
                 replica.log().completeProducerState();
             } catch (MlogException failure) {
-                replica.goneOffline(failure);
+                replica.markOffline(failure);
                 return;
             }
             // The rebuilt producer state can have another last stable offset.
-            replica.publishToConsumers(replica.toldHighWatermark() != HighWatermark.UNKNOWN);
+            replica.publishToConsumers(replica.publishedHighWatermark() != HighWatermark.UNKNOWN);
         }
         replica.flushed();
         replica.wakeConsumers();
@@ -304,7 +304,7 @@ public final class ReplicaRepair {
 
     /** Describes the corruption and its repair, for {@code mlog why}; empty if there is none. */
     public String problem() {
-        return replica.log().damages().stream()
+        return replica.log().corruptions().stream()
                 .findFirst()
                 .map(damage -> "corrupt at " + damage + ". " + state())
                 .orElse("");

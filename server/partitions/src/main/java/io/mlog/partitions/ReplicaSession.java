@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A pending fetch waits until records, a divergence or an error complete it. Requests get their
  * responses oldest first, with the results of all fetches that are ready. A higher high watermark
- * without records is sent with the next response, or after a period of {@value #NEWS_MS} ms without
+ * without records is sent with the next response, or after a period of {@value #HIGH_WATERMARK_DELAY_MS} ms without
  * any response. That takes at most two periods, and no acknowledgement waits for it.
  *
  * <p>A higher log start offset also completes a pending fetch, because the follower confirms that
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaSession {
     /** How long a new high watermark waits for a response that can carry it. */
-    static final long NEWS_MS = 10;
+    static final long HIGH_WATERMARK_DELAY_MS = 10;
 
     /** How many times in a row a fetch is read while its partition keeps changing. */
     private static final int MAX_READ_ATTEMPTS = 8;
@@ -134,7 +134,7 @@ final class ReplicaSession {
     }
 
     /** Called when this broker has applied newer metadata. Any thread. */
-    void metadataActed() {
+    void metadataApplied() {
         runStep(() -> {
             for (PendingReplicaFetch fetch : List.copyOf(early)) {
                 acknowledge(fetch);
@@ -253,7 +253,7 @@ final class ReplicaSession {
     }
 
     private void becomesReady(PendingReplicaFetch fetch) {
-        if (fetch.becomesReady()) {
+        if (fetch.markReady()) {
             ready.add(fetch);
         }
     }
@@ -297,13 +297,13 @@ final class ReplicaSession {
         List<Found> found = new ArrayList<>();
         int bytes = 0;
         for (PendingReplicaFetch fetch = ready.poll(); fetch != null; fetch = ready.poll()) {
-            fetch.isRead();
+            fetch.clearReady();
             if (!isPending(fetch)) {
                 continue;
             }
             Found result = readOrWatch(fetch, Math.max(0, maxBytes - bytes), bytes == 0);
             if (result == null) {
-                fetch.becomesReady();
+                fetch.markReady();
                 ready.addFirst(fetch);
                 break;
             }
@@ -341,7 +341,7 @@ final class ReplicaSession {
                 return result;
             }
             result.records().release();
-            boolean hasNewHighWatermark = fetch.isNews(result);
+            boolean hasNewHighWatermark = fetch.hasNewHighWatermark(result);
             if (hasNewHighWatermark) {
                 highWatermarkUpdates.add(fetch);
             }
@@ -359,7 +359,7 @@ final class ReplicaSession {
         pendingFetches.remove(fetch.id());
         highWatermarkUpdates.remove(fetch);
         if (result.records().sizeBytes() > 0) {
-            sentHighWatermarks.put(fetch.id(), fetch.told(result));
+            sentHighWatermarks.put(fetch.id(), fetch.markSent(result));
         } else {
             sentHighWatermarks.remove(fetch.id());
         }
@@ -373,7 +373,7 @@ final class ReplicaSession {
             Found result = fetch.read(context.maxRecords(), 0, false);
             result.records().release();
             if (!result.endsAsk()) {
-                sentHighWatermarks.put(fetch.id(), fetch.told(result));
+                sentHighWatermarks.put(fetch.id(), fetch.markSent(result));
                 found.add(result);
             }
             if (result.endsAsk() || !fetch.watch(false)) {
@@ -389,7 +389,7 @@ final class ReplicaSession {
             updateTimerRunning = true;
             updatesSent = false;
             after(
-                    NEWS_MS,
+                    HIGH_WATERMARK_DELAY_MS,
                     () -> {
                         updateTimerRunning = false;
                         // Under a steady load, the next response with records carries the remaining

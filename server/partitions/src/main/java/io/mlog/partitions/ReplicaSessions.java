@@ -52,7 +52,7 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
             RandomGenerator random,
             Consumer<Throwable> fatal) {
         this(partitions::find, metadata, timer, clock, maxRecords, random, fatal);
-        partitions.onSomeRolesTaken(this::metadataActed);
+        partitions.onSomeRolesTaken(this::metadataApplied);
     }
 
     ReplicaSessions(
@@ -113,8 +113,8 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
      * Called when this broker has applied newer metadata. Checks the fetches that were waiting for
      * that metadata again.
      */
-    public void metadataActed() {
-        sessions.values().forEach(ReplicaSession::metadataActed);
+    public void metadataApplied() {
+        sessions.values().forEach(ReplicaSession::metadataApplied);
     }
 
     @Override

@@ -66,7 +66,7 @@ final class ReplicaState {
     private volatile LinkView link = LinkView.Writable.UNLINKED;
     private volatile @Nullable Undeletion undeletion;
     private volatile @Nullable Runnable changeListener;
-    private volatile boolean countedOn;
+    private volatile boolean isInSyncOrEligible;
     private volatile long readableEnd;
     private volatile long stableEnd;
     private volatile long firstTransactional;
@@ -171,7 +171,7 @@ final class ReplicaState {
                 + highWatermark.value()
                 + watchers.changes()
                 + (lock.isLocked() ? 1 : 0)
-                + (flushesBeforeItCounts() ? 1 : 0)
+                + (flushesBeforeCommit() ? 1 : 0)
                 + (role instanceof LeaderReplica leader ? leader.prefetch() : 0);
     }
 
@@ -262,13 +262,13 @@ final class ReplicaState {
     }
 
     /** Whether the metadata has this replica in the ISR, or as eligible to lead. Any thread. */
-    boolean countedOn() {
-        return countedOn;
+    boolean isInSyncOrEligible() {
+        return isInSyncOrEligible;
     }
 
-    void countedOn(boolean now) {
-        if (countedOn != now) {
-            countedOn = now;
+    void isInSyncOrEligible(boolean now) {
+        if (isInSyncOrEligible != now) {
+            isInSyncOrEligible = now;
             wakeConsumers();
         }
     }
@@ -322,8 +322,8 @@ final class ReplicaState {
     }
 
     /** Whether the log is being truncated, and the producer state rebuilt, without the lock. */
-    boolean isCutting() {
-        return role.isCutting();
+    boolean isTruncating() {
+        return role.isTruncating();
     }
 
     /** Why the replica is not served any more; null while it is. Any thread. */
@@ -338,7 +338,7 @@ final class ReplicaState {
             changed();
             tickRequest.run();
             if (role instanceof LeaderReplica leader) {
-                leader.refuseWaiting(error, message);
+                leader.failWaitingRequests(error, message);
             }
             wakeFetches(role);
         }
@@ -348,7 +348,7 @@ final class ReplicaState {
      * Called when the log cannot be used any more. This replica is not served until the broker
      * restarts, and a leader resigns.
      */
-    void goneOffline(MlogException failure) {
+    void markOffline(MlogException failure) {
         boolean wasServing = stopped == null;
         stop(failure.code(), failure.reason());
         if (wasServing && role instanceof LeaderReplica leader) {
@@ -365,7 +365,7 @@ final class ReplicaState {
     /** Throws unless this broker leads. Any thread. */
     void requireLeader() {
         if (!leads()) {
-            AppendOutcome.Refused rejection = refusal();
+            AppendOutcome.Refused rejection = rejection();
             throw new MlogException(rejection.error(), rejection.message());
         }
     }
@@ -390,7 +390,7 @@ final class ReplicaState {
     }
 
     /** The error for a producer while this replica does not serve as the leader. Any thread. */
-    AppendOutcome.Refused refusal() {
+    AppendOutcome.Refused rejection() {
         Stopped why = stopped;
         return why == null
                 ? new AppendOutcome.Refused(ErrorCode.NOT_LEADER, notLeading())
@@ -413,12 +413,12 @@ final class ReplicaState {
     }
 
     /** The counters of rejected requests, for {@code mlog why}. Any thread. */
-    RefusalCounters refusals() {
+    RefusalCounters rejections() {
         return rejections;
     }
 
     /** Counts a rejected request. Any thread. */
-    void countRefusal(ErrorCode error, String message) {
+    void countRejection(ErrorCode error, String message) {
         rejections.note(error, message, nowMs());
     }
 
@@ -464,7 +464,7 @@ final class ReplicaState {
      * Whether records must be flushed before they count toward the high watermark. Also true while
      * a topic that has changed to {@code flush=os} has records only in memory.
      */
-    boolean flushesBeforeItCounts() {
+    boolean flushesBeforeCommit() {
         return mayBuffer() || log.hasBufferedAppends();
     }
 
@@ -474,8 +474,8 @@ final class ReplicaState {
     }
 
     /** Whether all records of the log are as durable as the topic requires. */
-    boolean isSafe() {
-        return !flushesBeforeItCounts() || log.flushedOffset() >= log.logEndOffset();
+    boolean isDurable() {
+        return !flushesBeforeCommit() || log.flushedOffset() >= log.logEndOffset();
     }
 
     /** Requests a flush of the log. Any thread. */
@@ -502,8 +502,8 @@ final class ReplicaState {
         }
     }
 
-    void flushUnlessSafe() {
-        if (!isSafe()) {
+    void flushUnlessDurable() {
+        if (!isDurable()) {
             flushSoon();
         }
     }
@@ -544,12 +544,12 @@ final class ReplicaState {
      * followers may know a higher one, from an earlier leader or from this broker before a restart
      * (R8). Any thread.
      */
-    long toldHighWatermark() {
+    long publishedHighWatermark() {
         return publishedHighWatermark;
     }
 
     /** Whether clients or followers could see a high watermark since this replica was opened. */
-    boolean everTold() {
+    boolean highWatermarkWasPublished() {
         return highWatermarkWasPublished;
     }
 

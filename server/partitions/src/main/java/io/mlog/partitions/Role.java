@@ -25,10 +25,10 @@ sealed interface Role permits LeaderReplica, FollowerReplica, LeaderlessReplica,
      * Whether the log is being changed without the lock: no other thread may write to it, and the
      * role must stay.
      */
-    default boolean isCutting() {
+    default boolean isTruncating() {
         return false;
     }
 
-    /** Releases the lock and waits until {@link #isCutting} is false. */
-    default void awaitCut() {}
+    /** Releases the lock and waits until {@link #isTruncating} is false. */
+    default void awaitTruncation() {}
 }

@@ -76,7 +76,7 @@ class ColdReadTest {
 
         PartitionFetched found = broker.fetched.getFirst().getFirst();
         assertThat(found.records().sizeBytes()).isPositive();
-        assertThat(broker.partition(FIRST).log().isAtHand(0, 1)).isTrue();
+        assertThat(broker.partition(FIRST).log().canReadWithoutBlocking(0, 1)).isTrue();
         broker.fetch(0, 1, FIRST, 0);
         assertThat(broker.elsewhere).isEmpty();
         assertThat(broker.fetched).hasSize(2);
@@ -129,6 +129,6 @@ class ColdReadTest {
         broker.elsewhere.removeFirst().run();
 
         assertThat(broker.fetched).isEmpty();
-        assertThat(broker.partition(FIRST).log().isAtHand(0, 1)).isFalse();
+        assertThat(broker.partition(FIRST).log().canReadWithoutBlocking(0, 1)).isFalse();
     }
 }

@@ -108,7 +108,7 @@ class DivergedFromStoreTest extends ThreeReplicas {
         leader.image(1, 1, 1, 1, 1);
         fill(leader, common, "common");
         if (common > 0) {
-            second.partition.log().appendCopied(recordsFrom(0), time.millis());
+            second.partition.log().appendAsFollower(recordsFrom(0), time.millis());
         }
         if (!committed) {
             leader.image(1, 1, 2, 1, 1, 2);

@@ -60,7 +60,7 @@ class FailingLeaderTest extends ThreeReplicas {
         assertThat(leader.partition.position().orElseThrow().fetchOffset()).isZero();
         leader.catchUpWith(second);
 
-        assertThat(leader.partition.log().isDamaged()).isFalse();
+        assertThat(leader.partition.log().isCorrupt()).isFalse();
         assertThat(leader.log()).containsExactly("0=a", "1=b", "2=c");
     }
 
@@ -75,7 +75,7 @@ class FailingLeaderTest extends ThreeReplicas {
         second.catchUpWith(leader);
 
         assertThat(second.log()).containsExactly("0=a", "1=b", "2=c");
-        assertThat(second.partition.log().isDamaged()).isFalse();
+        assertThat(second.partition.log().isCorrupt()).isFalse();
     }
 
     @Test

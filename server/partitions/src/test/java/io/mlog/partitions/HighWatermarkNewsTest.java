@@ -28,14 +28,14 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
         request();
         first.commitTo(7);
         assertThat(answers).isEmpty();
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         Found found = only(onlyAnswer());
         assertThat(found.highWatermark()).isEqualTo(7);
         assertThat(found.endsAsk()).isFalse();
 
         request();
         first.commitTo(9);
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         assertThat(only(onlyAnswer()).highWatermark()).as("the ask goes on").isEqualTo(9);
     }
 
@@ -51,10 +51,10 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
             assertThat(found.highWatermark()).isEqualTo(end - 1);
             request(ask(0, end));
             first.commitTo(end);
-            timer.pass(ReplicaSession.NEWS_MS / 3);
+            timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS / 3);
         }
 
-        timer.pass(2 * ReplicaSession.NEWS_MS);
+        timer.pass(2 * ReplicaSession.HIGH_WATERMARK_DELAY_MS);
 
         assertThat(only(onlyAnswer()).highWatermark()).as("after the load").isEqualTo(100);
     }
@@ -64,9 +64,9 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
         open(ask(0, 0));
         onlyAnswer();
         first.commitTo(7);
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         request();
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         assertThat(only(onlyAnswer()).highWatermark()).isEqualTo(7);
     }
 
@@ -76,7 +76,7 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
         onlyAnswer();
         request();
         first.commitTo(7);
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         onlyAnswer();
         request();
         timer.pass(WAIT_MS);
@@ -92,7 +92,7 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
         first.append(1);
         assertThat(only(onlyAnswer()).highWatermark()).isEqualTo(7);
         request(ask(0, 1));
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         assertThat(answers).isEmpty();
     }
 
@@ -105,7 +105,7 @@ final class HighWatermarkNewsTest extends ReplicaSessionScene {
         first.epoch(6);
         onlyAnswer();
         request(new ReplicaFetchPartition(id(0), 6, 0, 5, 0, 1 << 20));
-        timer.pass(ReplicaSession.NEWS_MS);
+        timer.pass(ReplicaSession.HIGH_WATERMARK_DELAY_MS);
         assertThat(only(onlyAnswer()).highWatermark()).isEqualTo(7);
     }
 }

@@ -377,7 +377,7 @@ final class Node implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         partition.log().scrub(1 << 20);
-        if (!partition.log().isDamaged()) {
+        if (!partition.log().isCorrupt()) {
             throw new AssertionError("the scrubber found nothing");
         }
     }
@@ -421,7 +421,7 @@ final class Node implements AutoCloseable {
     }
 
     long promised() {
-        return directory.promisedOffset(ORDERS, ORDERS_ID);
+        return directory.guaranteedOffset(ORDERS, ORDERS_ID);
     }
 
     // ---- replication

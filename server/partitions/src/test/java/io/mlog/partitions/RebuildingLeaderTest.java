@@ -130,7 +130,7 @@ class RebuildingLeaderTest {
             Stream.of("a", "b", "c", "d").forEach(value -> other.produce(Acks.LEADER, value));
             for (int offset = 0; offset < 3; offset++) {
                 ByteBuffer batch = Node.bytes(other.partition.log().read(offset, 1, 3, true));
-                node.partition.log().appendCopied(batch, node.time.millis());
+                node.partition.log().appendAsFollower(batch, node.time.millis());
                 node.partition.log().roll();
             }
             node.partition.log().flush();
@@ -255,7 +255,7 @@ class RebuildingLeaderTest {
             boolean interrupted = node.disk.faults().hasBroken();
             node.disk.faults().breakAfterChanges(Long.MAX_VALUE);
             node.crash(crash);
-            assertThat(node.partition.log().damages()).as(when).isEmpty();
+            assertThat(node.partition.log().corruptions()).as(when).isEmpty();
             assertThat(node.promised()).as(when).isLessThanOrEqualTo(node.logEnd());
 
             node.image(1, 4, 4, 1, 1);

@@ -271,7 +271,7 @@ final class ReplicaSessionsTest extends ReplicaSessionScene {
         first.leaderEpoch = 5;
         first.logEnd = 1;
         led(7).logEnd = 1;
-        sessions.metadataActed();
+        sessions.metadataApplied();
 
         assertThat(onlyAnswer().found())
                 .extracting(Found::partition)
@@ -283,7 +283,7 @@ final class ReplicaSessionsTest extends ReplicaSessionScene {
         open(ask(7, 0), ask(1, 0));
         onlyAnswer();
         request();
-        sessions.metadataActed();
+        sessions.metadataApplied();
         assertThat(answers).isEmpty();
         timer.pass(WAIT_MS);
         assertThat(only(onlyAnswer()).error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  */
 public final class BatchCheck {
     /** Smallest value of the length field: a header without records. */
-    static final int LEAST_LENGTH = SIZE - LOG_OVERHEAD;
+    static final int MIN_LENGTH = SIZE - LOG_OVERHEAD;
 
     /** Bytes of the smallest record: seven varints of one byte. */
     private static final int MIN_RECORD_BYTES = 7;
@@ -88,8 +88,8 @@ public final class BatchCheck {
             return new BatchState.Truncated(LOG_OVERHEAD, remaining);
         }
         int length = BatchHeader.batchLength(buffer, at);
-        if (length < LEAST_LENGTH) {
-            return new BatchState.BadLength(LEAST_LENGTH, length);
+        if (length < MIN_LENGTH) {
+            return new BatchState.BadLength(MIN_LENGTH, length);
         }
         if (remaining > 16 && BatchHeader.magic(buffer, at) != MAGIC) {
             return new BatchState.BadMagic(BatchHeader.magic(buffer, at));

@@ -450,7 +450,7 @@ public final class DataDirectory implements AutoCloseable {
      * Whether any log has been offline or corrupt since startup. If not, callers need not search
      * for such a log.
      */
-    public boolean hadUnsoundLog() {
+    public boolean hadOfflineOrCorruptLog() {
         return hadOfflineOrCorruptLog.get();
     }
 
@@ -581,7 +581,7 @@ public final class DataDirectory implements AutoCloseable {
      * of the last journal entry, or 0 if nothing was recorded. A truncation by an undeletion lowers
      * it. A log that ends below this offset has lost records.
      */
-    public long promisedOffset(TopicPartition partition, TopicId topicId) {
+    public long guaranteedOffset(TopicPartition partition, TopicId topicId) {
         PartitionName name = new PartitionName(partition, topicId);
         return Math.min(
                 Math.max(checkpoints.promisedOffset(name), replay.endOffset(name)),
@@ -642,7 +642,7 @@ public final class DataDirectory implements AutoCloseable {
      * writes, for example because the operating system has made it read-only after an error. Call
      * it every second.
      */
-    public void askDisk() throws IOException {
+    public void checkDisk() throws IOException {
         store.syncDirectory(root);
         if (!store.isWritable(root)) {
             throw new IOException(root + " can no longer be modified");

@@ -111,7 +111,7 @@ public final class KeptTransitions {
             release(partition.name(), log);
         }
         LogPosition durable = point == null ? null : point.durable();
-        boolean sound = !log.isDamaged() && log.flushedOffset() >= highWatermark;
+        boolean sound = !log.isCorrupt() && log.flushedOffset() >= highWatermark;
         return new Closed(
                 partition,
                 new KeptState(

@@ -205,7 +205,7 @@ final class LogOpener {
             throws IOException {
         try {
             if (!durable) {
-                recovered.force();
+                recovered.fsync();
             }
             return buildLog(config, producers, recovered);
         } catch (IOException | RuntimeException e) {
@@ -230,7 +230,7 @@ final class LogOpener {
         PartitionLog log =
                 new PartitionLog(
                         context, journal, config, producers, snapshots, recovered, cleaned);
-        corruption.ifPresent(log::reportDamage);
+        corruption.ifPresent(log::reportCorruption);
         checkpoints.add(log);
         return log;
     }

@@ -74,16 +74,16 @@ class DataDirectoryTest {
     void aDiskIsAskedWithoutBeingWrittenToAndTriedByWriting() throws IOException {
         try (DataDirectory directory = openAt(1)) {
             long used = store.usedBytes();
-            directory.askDisk();
+            directory.checkDisk();
             directory.tryWriting();
             assertThat(store.usedBytes()).isEqualTo(used);
 
             store.faults().capacityBytes(used);
-            directory.askDisk();
+            directory.checkDisk();
             assertThatThrownBy(directory::tryWriting).isInstanceOf(NoSpaceException.class);
 
             store.faults().breakAfterChanges(0);
-            assertThatThrownBy(directory::askDisk).isInstanceOf(IOException.class);
+            assertThatThrownBy(directory::checkDisk).isInstanceOf(IOException.class);
             assertThatThrownBy(directory::tryWriting).isInstanceOf(IOException.class);
         }
     }

@@ -168,7 +168,7 @@ class DeferredFilesTest {
         disk.reopen();
         assertThat(disk.directory.withoutFiles())
                 .containsExactly(new FoundPartition(FIRST, ID, DIRECTORY));
-        assertThat(disk.directory.promisedOffset(FIRST, ID)).isZero();
+        assertThat(disk.directory.guaranteedOffset(FIRST, ID)).isZero();
         disk.faults().duringForce(fsyncs::incrementAndGet);
         create();
         assertThat(fsyncs).hasValue(0);
@@ -181,7 +181,7 @@ class DeferredFilesTest {
 
         log.scrubAll(1000, _ -> {});
 
-        assertThat(log.damages()).isEmpty();
+        assertThat(log.corruptions()).isEmpty();
         assertThat(disk.store.exists(DIRECTORY)).isFalse();
     }
 
@@ -193,7 +193,7 @@ class DeferredFilesTest {
         disk.store.deleteTree(DIRECTORY);
 
         assertThat(restart(Crash.PROCESS)).isEmpty();
-        assertThat(disk.directory.promisedOffset(FIRST, ID)).isPositive();
+        assertThat(disk.directory.guaranteedOffset(FIRST, ID)).isPositive();
     }
 
     @Test
@@ -512,7 +512,7 @@ class DeferredFilesTest {
     }
 
     private List<String> read(PartitionLog log) throws IOException {
-        assertThat(log.damages()).isEmpty();
+        assertThat(log.corruptions()).isEmpty();
         disk.log = log;
         return disk.readAll();
     }

@@ -132,7 +132,7 @@ class JournalCrashTest {
         assertThat(disk.report.damages()).as(when).isEmpty();
         assertThat((long) start).as(when).isLessThanOrEqualTo(model.start);
         assertThat((long) end).as(when).isBetween(model.durable, (long) written.size());
-        assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID))
+        assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID))
                 .as(when)
                 .isLessThanOrEqualTo(end);
         assertThat(disk.readAll()).as(when).isEqualTo(written.subList(start, end));

@@ -146,7 +146,7 @@ class JournalFaultsTest {
 
                 assertThat(disk.directory.hadCorruptJournal()).isTrue();
                 assertThat(disk.readAll()).isEqualTo(Disk.expected(0, round));
-                assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(9);
+                assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(9);
             }
         }
     }
@@ -216,7 +216,7 @@ class JournalFaultsTest {
 
             disk.crash(Crash.POWER);
 
-            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(3);
+            assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(3);
         }
     }
 

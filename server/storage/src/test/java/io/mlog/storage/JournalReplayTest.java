@@ -36,7 +36,7 @@ class JournalReplayTest {
             expected.add(journaled.appendLarge());
 
             assertThat(journaled.after(Crash.POWER)).isEqualTo(expected);
-            assertThat(journaled.disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID))
+            assertThat(journaled.disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID))
                     .isLessThanOrEqualTo(3);
         }
     }
@@ -64,7 +64,7 @@ class JournalReplayTest {
             log.truncateTo(2);
             journaled.disk.append(1, "not flushed");
             assertThat(log.addTo(round, () -> {})).as("its entry would be discarded").isNull();
-            assertThat(round.write() && round.force()).isTrue();
+            assertThat(round.write() && round.fsync()).isTrue();
             ending.run();
 
             assertThat(log.flushedOffset()).isEqualTo(2);

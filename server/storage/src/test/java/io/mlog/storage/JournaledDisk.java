@@ -110,7 +110,7 @@ public final class JournaledDisk implements AutoCloseable {
                 endings.add(ending);
             }
         }
-        if (round != null && !round.isEmpty() && !(round.write() && round.force())) {
+        if (round != null && !round.isEmpty() && !(round.write() && round.fsync())) {
             endings.clear();
         }
         endings.forEach(Runnable::run);

@@ -103,10 +103,10 @@ final class KeptTransitionsTest {
                 disk.log = ((OpenedLog.Ready) opened).log();
 
                 assertThat(disk.readAll()).as("change " + changes).isEqualTo(Disk.expected(12, 17));
-                assertThat(disk.log.isDamaged()).isFalse();
+                assertThat(disk.log.isCorrupt()).isFalse();
                 assertThat(disk.directory.highWatermark(disk.log)).isEqualTo(17);
                 if (!broken) {
-                    assertThat(disk.directory.promisedOffset(disk.log.topicPartition(), ORDERS_ID))
+                    assertThat(disk.directory.guaranteedOffset(disk.log.topicPartition(), ORDERS_ID))
                             .isEqualTo(17);
                     return;
                 }
@@ -165,7 +165,7 @@ final class KeptTransitionsTest {
             bringBack(disk, "other");
 
             assertThat(disk.readAll()).isEqualTo(Disk.expected(start, 30));
-            assertThat(disk.log.isDamaged()).isFalse();
+            assertThat(disk.log.isCorrupt()).isFalse();
             assertThat(disk.log.epochForOffset(start)).isZero();
         }
     }

@@ -99,7 +99,7 @@ class ManyLogsTest {
 
             assertThat(disk.directory.highWatermark(disk.log)).isEqualTo(3);
             assertThat(logs)
-                    .map(log -> disk.directory.promisedOffset(log.topicPartition(), ID))
+                    .map(log -> disk.directory.guaranteedOffset(log.topicPartition(), ID))
                     .containsExactly(1L, 1L, 0L);
         }
     }

@@ -237,7 +237,7 @@ final class BrokerLife {
                         reports,
                         image -> {
                             actedIndex = image.appliedIndex();
-                            sessions.metadataActed();
+                            sessions.metadataApplied();
                             coordinator.acted(image);
                         },
                         lifetime,
@@ -333,12 +333,12 @@ final class BrokerLife {
                         hosted.tick(
                                 self.brokerId(),
                                 seat.silentMs(),
-                                directory.hadUnsoundLog(),
+                                directory.hadOfflineOrCorruptLog(),
                                 context.proposals()));
         lifetime.every(
                 TICK_MS,
                 () -> {
-                    if (directory.hadUnsoundLog()) {
+                    if (directory.hadOfflineOrCorruptLog()) {
                         reports.lookAtUnsound(seat.image(), hosted);
                     }
                 });
@@ -350,9 +350,9 @@ final class BrokerLife {
 
     /** An attempt reads from the other replicas within one event. */
     private void repair() {
-        for (Partition each : directory.hadUnsoundLog() ? hosted.all() : List.<Partition>of()) {
+        for (Partition each : directory.hadOfflineOrCorruptLog() ? hosted.all() : List.<Partition>of()) {
             PartitionImage partition = seat.image().partition(each.name()).orElse(null);
-            if (partition != null && each.log().isDamaged()) {
+            if (partition != null && each.log().isCorrupt()) {
                 List<ReplicaRepair.Peer> peers =
                         partition.replicas().stream()
                                 .filter(id -> id != machine.id())

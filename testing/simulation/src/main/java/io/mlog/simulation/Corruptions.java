@@ -166,7 +166,7 @@ final class Corruptions {
         cluster.until(
                 "every replica is repaired",
                 REPAIR_MS,
-                () -> replicas().stream().noneMatch(each -> each.log().isDamaged()));
+                () -> replicas().stream().noneMatch(each -> each.log().isCorrupt()));
         cluster.machines().all().forEach(each -> each.mayBeCorrupt(false));
     }
 

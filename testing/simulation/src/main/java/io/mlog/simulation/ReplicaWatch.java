@@ -59,7 +59,7 @@ final class ReplicaWatch {
         }
         broker.mayClose(index);
         boolean wasDamaged = damaged;
-        damaged = present.log().isDamaged();
+        damaged = present.log().isCorrupt();
         if (present.log().logEndOffset() < highWatermark
                 && (wasDamaged || broker.isLossy(index, highWatermark))) {
             // A damaged copy was deleted, to be copied again.

@@ -274,7 +274,7 @@ final class SimulatedBroker {
         if (lossy[partition] && life != null) {
             Partition open = life.partition(partition);
             lossy[partition] =
-                    open == null || open.log().isDamaged() || safeOffset(partition) < end;
+                    open == null || open.log().isCorrupt() || safeOffset(partition) < end;
         }
         return lossy[partition];
     }

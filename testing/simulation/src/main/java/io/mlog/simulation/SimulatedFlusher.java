@@ -101,7 +101,7 @@ final class SimulatedFlusher implements Flusher {
             return;
         }
         FlushRound round = new FlushRound(begun, this::flushSeparately);
-        while (round.hasRoom() && !queued.isEmpty()) {
+        while (round.hasSpace() && !queued.isEmpty()) {
             round.add(queued.removeFirst());
         }
         round.write();

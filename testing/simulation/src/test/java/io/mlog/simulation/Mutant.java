@@ -57,8 +57,8 @@ record Mutant(
                     new Mutant(
                             "stale fetch response accepted",
                             CORE + "replication/FollowerRules.java",
-                            "return askedLeader == leaderId",
-                            "return true || askedLeader == leaderId",
+                            "return requestLeader == leaderId",
+                            "return true || requestLeader == leaderId",
                             "an answer of a former leader comes late",
                             NEVER),
                     new Mutant(

@@ -13,7 +13,7 @@ import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.SlowDisks;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.model.FindingCause;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicPartition;
@@ -129,9 +129,9 @@ public final class DiskHealth implements Feature {
         }
         if (news) {
             changed(now);
-        } else if (now == Verdict.STALLED && !records.isCutOff(From.DISK)) {
+        } else if (now == Verdict.STALLED && !records.isFenced(Cause.DISK)) {
             // Other brokers lead by now: clients that wait here are to go there.
-            records.cutOff(From.DISK, this::mayBeLedElsewhere, waitsForNothing());
+            records.fence(Cause.DISK, this::mayBeLedElsewhere, waitsForNothing());
         }
         speed = pace.look(writes.oldest(), timer.nowMs());
         comparison.measured(speed);
@@ -176,7 +176,7 @@ public final class DiskHealth implements Feature {
             replication.askAnew();
         }
         if (now != Verdict.STALLED) {
-            records.rejoined(From.DISK);
+            records.unfence(Cause.DISK);
         }
     }
 

@@ -293,7 +293,7 @@ public final class DiskPartitionStore implements PartitionStore {
         if (found == null && directory.kept().has(new TopicIdPartition(id, name.partition()))) {
             return directory.hadCorruptJournal();
         }
-        long guaranteedOffset = directory.promisedOffset(name, id);
+        long guaranteedOffset = directory.guaranteedOffset(name, id);
         long logEndOffset = found == null ? 0 : found.log.logEndOffset();
         boolean soleIsrMember = partition.isr().equals(List.of(context.self().brokerId()));
         if (logEndOffset < guaranteedOffset) {

@@ -53,7 +53,7 @@ final class DiskWatch {
     void look() {
         long write = writes.begins();
         try {
-            directory.askDisk();
+            directory.checkDisk();
         } catch (IOException failure) {
             suspect(failure);
         } finally {

@@ -88,8 +88,8 @@ final class FullScrub {
     }
 
     private void check(Partition replica) {
-        long reports = replica.log().damageReports();
-        boolean corrupt = replica.log().isDamaged();
+        long reports = replica.log().corruptionReportCount();
+        boolean corrupt = replica.log().isCorrupt();
         String failure = "";
         long[] unread = {replica.log().sizeBytes()};
         long[] beganNanos = {System.nanoTime()};
@@ -109,7 +109,7 @@ final class FullScrub {
         } catch (MlogException offline) {
             failure = offline.reason();
         }
-        if (corrupt || replica.log().damageReports() > reports || !failure.isEmpty()) {
+        if (corrupt || replica.log().corruptionReportCount() > reports || !failure.isEmpty()) {
             synchronized (this) {
                 suspects.add(new Suspect(replica, failure));
             }

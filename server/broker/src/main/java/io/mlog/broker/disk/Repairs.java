@@ -92,7 +92,7 @@ public final class Repairs implements Feature, RepairService {
     }
 
     private void check() {
-        if (broker.directory().hadUnsoundLog()
+        if (broker.directory().hadOfflineOrCorruptLog()
                 && broker.hosted().all().stream().anyMatch(this::isDue)) {
             schedule();
         }
@@ -116,7 +116,7 @@ public final class Repairs implements Feature, RepairService {
     }
 
     private boolean isDue(Partition replica) {
-        return replica.log().isDamaged()
+        return replica.log().isCorrupt()
                 && replica.offline().isEmpty()
                 && (replica.repair().isDue() || broker.timer().nowMs() >= retryAtMs);
     }
@@ -256,7 +256,7 @@ public final class Repairs implements Feature, RepairService {
         List<OffsetGap> lost =
                 new ArrayList<>(
                         givenUp(replica, replica.remoteRepair().attempt(peers(replica), loss)));
-        if (replica.log().isDamaged()) {
+        if (replica.log().isCorrupt()) {
             lost.addAll(
                     givenUp(
                             replica,
@@ -352,7 +352,7 @@ public final class Repairs implements Feature, RepairService {
                 "Replicas with corruption that is not repaired yet.",
                 (double)
                         broker.hosted().all().stream()
-                                .filter(each -> each.log().isDamaged())
+                                .filter(each -> each.log().isCorrupt())
                                 .count());
     }
 

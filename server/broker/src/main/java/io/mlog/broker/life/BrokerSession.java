@@ -8,7 +8,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.features.FencingRecordService;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.Timer;
 import java.util.List;
@@ -161,8 +161,8 @@ public final class BrokerSession implements AutoCloseable {
             LOG.warn(
                     "this broker has had no contact with the controller for {} ms: writes are rejected until contact is restored",
                     silentMs);
-            records.cutOff(
-                    From.METADATA,
+            records.fence(
+                    Cause.METADATA,
                     _ -> true,
                     "this broker has lost contact with the controller, so the leader may have changed: refresh the metadata from another broker");
         } else if (silentMs < sessionMs / 2) {
@@ -190,7 +190,7 @@ public final class BrokerSession implements AutoCloseable {
                     LOG.info(
                             "this broker is in contact with the controller again; metadata applied up to index {}",
                             index);
-                    records.rejoined(From.METADATA);
+                    records.unfence(Cause.METADATA);
                 });
     }
 

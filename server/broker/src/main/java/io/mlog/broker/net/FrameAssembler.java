@@ -137,7 +137,7 @@ final class FrameAssembler {
      * The full length of the oversized frame whose prefix {@link #next} has just returned, or 0 if
      * it returned a whole frame.
      */
-    int tooLong() {
+    int oversizedLength() {
         return oversizedLength;
     }
 

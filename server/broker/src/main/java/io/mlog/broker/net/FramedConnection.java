@@ -100,7 +100,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         }
     }
 
-    static FramedConnection speaking(
+    static FramedConnection forProtocol(
             Protocol protocol, Connection connection, FrameReceiveBuffers receiveBuffers) {
         return new FramedConnection(connection, receiveBuffers, protocol);
     }
@@ -208,7 +208,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /** Logs an error that is also returned to the client, at most once a minute. */
-    void complain(String what) {
+    void logClientError(String what) {
         connection.context().complain(connection.peer(), what);
     }
 
@@ -372,8 +372,8 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                     break;
                 }
                 connection.asked();
-                if (frames.tooLong() != 0) {
-                    session.refuse(request, oversizedMessage(frames.tooLong()));
+                if (frames.oversizedLength() != 0) {
+                    session.reject(request, oversizedMessage(frames.oversizedLength()));
                 } else if (!session.request(request)) {
                     frames.putBack(request.remaining());
                     wakeAfter(FrameBudget.RETRY_MS);

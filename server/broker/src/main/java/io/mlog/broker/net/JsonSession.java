@@ -96,7 +96,7 @@ final class JsonSession implements ProtocolSession {
                 }
                 offeredHeapBytes = 0;
                 int length = Math.min(payload.remaining(), FrameAssembler.BEGINNING_BYTES);
-                refuse(payload.slice(payload.position(), length), noRoom.code(), noRoom.reason());
+                reject(payload.slice(payload.position(), length), noRoom.code(), noRoom.reason());
                 return true;
             }
             offeredHeapBytes = 0;
@@ -119,12 +119,12 @@ final class JsonSession implements ProtocolSession {
 
     /** The id is known when it comes early in the object, as our clients write it. */
     @Override
-    public void refuse(ByteBuffer beginning, String why) {
-        refuse(beginning, ErrorCode.INVALID_REQUEST, why);
+    public void reject(ByteBuffer beginning, String why) {
+        reject(beginning, ErrorCode.INVALID_REQUEST, why);
     }
 
-    private void refuse(ByteBuffer beginning, ErrorCode code, String why) {
-        connection.complain("request rejected: " + why);
+    private void reject(ByteBuffer beginning, ErrorCode code, String why) {
+        connection.logClientError("request rejected: " + why);
         Pending pending = new Pending(0);
         inFlight.add(pending);
         byte[] bytes = new byte[beginning.remaining()];
@@ -220,7 +220,7 @@ final class JsonSession implements ProtocolSession {
 
         @Override
         public boolean hasRoomForLargeReply() {
-            return !ReplyWriter.isShort(context.memory());
+            return !ReplyWriter.isMemoryLow(context.memory());
         }
 
         @Override

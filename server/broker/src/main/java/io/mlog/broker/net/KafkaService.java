@@ -13,7 +13,7 @@ public interface KafkaService {
     WaitingFetch handle(ByteBuffer request, KafkaConnection connection, Consumer<KafkaReply> reply);
 
     /** Refuses a request of which only the beginning is there; replies before it returns. */
-    default void refuse(
+    default void reject(
             ByteBuffer beginning,
             String why,
             KafkaConnection connection,

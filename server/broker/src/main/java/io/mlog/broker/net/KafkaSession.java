@@ -74,17 +74,17 @@ final class KafkaSession implements ProtocolSession {
     }
 
     @Override
-    public void refuse(ByteBuffer beginning, String why) {
+    public void reject(ByteBuffer beginning, String why) {
         InFlightRequest request = addInFlight(beginning);
         context.gate()
                 .kafka()
-                .refuse(
+                .reject(
                         beginning,
                         why,
                         peer,
                         reply -> {
                             if (reply instanceof KafkaReply.Send) {
-                                connection.complain(reply.api() + " request rejected: " + why);
+                                connection.logClientError(reply.api() + " request rejected: " + why);
                             }
                             request.accept(reply);
                         });

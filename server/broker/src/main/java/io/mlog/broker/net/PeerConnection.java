@@ -68,7 +68,7 @@ final class PeerConnection {
     }
 
     /** Closes the connection, if there is one, without a message to the peer. */
-    void hangUp() {
+    void disconnect() {
         assert connections.inEventLoop();
         unsent.clear();
         endAttempt();
@@ -196,7 +196,7 @@ final class PeerConnection {
         return attemptId == attempt;
     }
 
-    void heard(int attemptId) {
+    void bytesReceived(int attemptId) {
         if (attemptId == attempt) {
             lastByteNanos = connections.nanoTime();
         }

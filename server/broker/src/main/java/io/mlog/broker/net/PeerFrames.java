@@ -135,7 +135,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
 
     /** While this broker waits for memory, the peer does not count as silent. */
     private void takeFrames(ChannelHandlerContext ctx) {
-        connection.heard(attempt);
+        connection.bytesReceived(attempt);
         try {
             ByteBuffer next = next();
             while (next != null) {

@@ -83,7 +83,7 @@ public final class PeerPipeline {
     public void close() {
         pending.clear();
         checking = false;
-        connection.hangUp();
+        connection.disconnect();
     }
 
     boolean hasCurrentCertificates() {

@@ -111,7 +111,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
             }
             case JSON, KAFKA -> {
                 FramedConnection framed =
-                        FramedConnection.speaking(protocol, connection, receiveBuffers);
+                        FramedConnection.forProtocol(protocol, connection, receiveBuffers);
                 connection.speaks(protocol, framed);
                 ctx.pipeline().addLast(framed);
             }

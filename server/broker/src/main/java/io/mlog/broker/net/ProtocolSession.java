@@ -23,7 +23,7 @@ interface ProtocolSession {
      * @param beginning the first bytes of the payload, to be used only during the call
      * @param why for people
      */
-    void refuse(ByteBuffer beginning, String why);
+    void reject(ByteBuffer beginning, String why);
 
     /** Writes the replies that have become ready since the last call; does not flush. */
     void writeReady();

@@ -63,13 +63,13 @@ final class ReplyWriter {
     }
 
     /** Whether unread responses use so much memory that no large response should be added. */
-    static boolean isShort(MemoryBudget memory) {
+    static boolean isMemoryLow(MemoryBudget memory) {
         return memory.isAbove(MemoryKind.RESPONSE_BUFFERS, LOW_MEMORY_FRACTION);
     }
 
     /** Whether the peer must read its responses before more of its requests are processed. */
     boolean mustDrainFirst() {
-        return backlogBytes > 0 && isShort(memory);
+        return backlogBytes > 0 && isMemoryLow(memory);
     }
 
     /**
@@ -138,7 +138,7 @@ final class ReplyWriter {
         return sliceBytes <= SMALL_BYTES
                 || (sliceBytes <= GATHER_BYTES
                         && writtenBytes < maxUnflushedBytes
-                        && !isShort(memory));
+                        && !isMemoryLow(memory));
     }
 
     /**

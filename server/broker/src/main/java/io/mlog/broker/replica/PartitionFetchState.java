@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * state    event                                            next
- * WANTING  it is included in a fetch request                ASKED
- * WANTING  its last fetch made no progress, or is throttled PAUSED
- * WANTING  it has nothing to fetch from this leader         removed
- * ASKED    the fetch completes, or the session ends         WANTING
- * PAUSED   the pause ends, or its fetch position changes    WANTING
+ * READY    it is included in a fetch request                PENDING
+ * READY    its last fetch made no progress, or is throttled PAUSED
+ * READY    it has nothing to fetch from this leader         removed
+ * PENDING  the fetch completes, or the session ends         READY
+ * PAUSED   the pause ends, or its fetch position changes    READY
  * </pre>
  */
 final class PartitionFetchState {
     /** The states of a partition. */
     enum State {
         /** The partition waits to be included in the next fetch request. */
-        WANTING,
+        READY,
         /** The partition has a fetch pending at the leader. */
-        ASKED,
+        PENDING,
         /** The partition is backing off or throttled, and fetches again after the pause. */
         PAUSED
     }
 
     private final TopicIdPartition id;
     private FetchTarget partition;
-    private State state = State.WANTING;
+    private State state = State.READY;
 
     /** The position of the fetch that is pending at the leader, or of the last fetch. */
     private @Nullable FetchPosition fetchPosition;
@@ -63,9 +63,9 @@ final class PartitionFetchState {
     }
 
     /** The position of the fetch that is pending at the leader. */
-    FetchPosition asked() {
+    FetchPosition pendingPosition() {
         FetchPosition position = fetchPosition;
-        if (state != State.ASKED || position == null) {
+        if (state != State.PENDING || position == null) {
             throw new IllegalStateException(
                     "no fetch of " + partition.name() + " is pending: " + state);
         }
@@ -73,7 +73,7 @@ final class PartitionFetchState {
     }
 
     /** Replaces the local replica, which may have been reopened. */
-    void is(FetchTarget replica) {
+    void replaceReplica(FetchTarget replica) {
         partition = replica;
     }
 
@@ -84,38 +84,38 @@ final class PartitionFetchState {
         return completed && position.equals(fetchPosition);
     }
 
-    void ask(FetchPosition position) {
-        require(State.WANTING);
+    void beginFetch(FetchPosition position) {
+        require(State.READY);
         if (!position.equals(fetchPosition)) {
             failures = 0;
         }
         fetchPosition = position;
         completed = false;
-        state = State.ASKED;
+        state = State.PENDING;
     }
 
     /** Completes the pending fetch, so that the partition is ready for the next one. */
-    void answered() {
-        require(State.ASKED);
+    void completeFetch() {
+        require(State.PENDING);
         completed = true;
-        state = State.WANTING;
+        state = State.READY;
     }
 
     /** Abandons the pending fetch, which gets no response because its session has ended. */
-    void unanswered() {
-        require(State.ASKED);
-        state = State.WANTING;
+    void abandonFetch() {
+        require(State.PENDING);
+        state = State.READY;
     }
 
     /** Counts a fetch that made no progress, and returns the number of consecutive such fetches. */
     int failed() {
-        require(State.WANTING);
+        require(State.READY);
         return ++failures;
     }
 
     /** Begins a pause; returns its number. */
     int pause() {
-        require(State.WANTING);
+        require(State.READY);
         state = State.PAUSED;
         return ++pauses;
     }
@@ -128,7 +128,7 @@ final class PartitionFetchState {
     void resume() {
         require(State.PAUSED);
         completed = false;
-        state = State.WANTING;
+        state = State.READY;
     }
 
     private void require(State expected) {

@@ -60,7 +60,7 @@ final class PartitionFetches {
     }
 
     /** The number of partitions with a fetch pending at the leader. */
-    int standing() {
+    int pendingCount() {
         return pendingCount;
     }
 
@@ -75,7 +75,7 @@ final class PartitionFetches {
             ready.add(fresh);
             return;
         }
-        known.is(partition);
+        known.replaceReplica(partition);
         if (known.state() == PartitionFetchState.State.PAUSED && hasNewPosition(known)) {
             known.resume();
             ready.add(known);
@@ -102,7 +102,7 @@ final class PartitionFetches {
                 if (throttledMs > 0) {
                     pause(List.of(new Paused(next, next.pause())), throttledMs);
                 } else {
-                    next.ask(position);
+                    next.beginFetch(position);
                     pendingCount++;
                     partitions.add(fetchPartition(next.id(), position));
                 }
@@ -153,23 +153,23 @@ final class PartitionFetches {
      * Returns the state of the partition if it has a fetch pending at the leader, and otherwise
      * null.
      */
-    @Nullable PartitionFetchState asked(TopicIdPartition id) {
+    @Nullable PartitionFetchState pendingFetch(TopicIdPartition id) {
         PartitionFetchState known = followed.get(id);
-        return known != null && known.state() == PartitionFetchState.State.ASKED ? known : null;
+        return known != null && known.state() == PartitionFetchState.State.PENDING ? known : null;
     }
 
     /** Completes the partition's pending fetch, and queues the partition for the next request. */
-    void answered(PartitionFetchState partition) {
-        partition.answered();
+    void completeFetch(PartitionFetchState partition) {
+        partition.completeFetch();
         pendingCount--;
         ready.add(partition);
     }
 
     /** Abandons all pending fetches, and queues their partitions to be requested again. */
-    void voidStanding() {
+    void abandonPending() {
         for (PartitionFetchState each : followed.values()) {
-            if (each.state() == PartitionFetchState.State.ASKED) {
-                each.unanswered();
+            if (each.state() == PartitionFetchState.State.PENDING) {
+                each.abandonFetch();
                 ready.add(each);
             }
         }

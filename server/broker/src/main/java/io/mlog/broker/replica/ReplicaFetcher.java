@@ -125,7 +125,7 @@ final class ReplicaFetcher {
     private void send() {
         while (maySend()) {
             List<ReplicaFetchPartition> next = fetches.next();
-            boolean needless = outstanding > 0 || fetches.standing() == 0;
+            boolean needless = outstanding > 0 || fetches.pendingCount() == 0;
             if (next.isEmpty() && needless) {
                 return;
             }
@@ -223,14 +223,14 @@ final class ReplicaFetcher {
     }
 
     private void handlePartition(LeaderAnswer.Entry entry) {
-        PartitionFetchState followed = fetches.asked(entry.partition());
+        PartitionFetchState followed = fetches.pendingFetch(entry.partition());
         if (followed == null) {
             return; // ignore a response for a partition that has no pending fetch
         }
-        FetchPosition position = followed.asked();
+        FetchPosition position = followed.pendingPosition();
         int bytes = entry.records().remaining();
         if (entry.endsAsk()) {
-            fetches.answered(followed);
+            fetches.completeFetch(followed);
         }
         if (bytes > 0) {
             context.stats().took(bytes);
@@ -258,7 +258,7 @@ final class ReplicaFetcher {
         generation++;
         outstanding = 0;
         failures++;
-        fetches.voidStanding();
+        fetches.abandonPending();
         session = new SessionState.Paused();
         long pauseMs = context.limits().leaderPauses().delayMs(failures, context.random());
         if (failures == 1) {

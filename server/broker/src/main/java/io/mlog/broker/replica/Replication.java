@@ -111,7 +111,7 @@ public final class Replication implements Feature {
 
     @Override
     public void acted(MetadataImage image) {
-        sessions.metadataActed();
+        sessions.metadataApplied();
     }
 
     @Override

@@ -71,7 +71,7 @@ public final class DamagedLeads {
                 && partition.get().isr().equals(List.of(self.brokerId()))
                 && partition.get().replicas().size() > 1
                 && replica != null
-                && (replica.log().isDamaged() || replica.log().offlineReason().isPresent());
+                && (replica.log().isCorrupt() || replica.log().offlineReason().isPresent());
     }
 
     private static LogReport unusable(MetadataImage image, TopicPartition name) {

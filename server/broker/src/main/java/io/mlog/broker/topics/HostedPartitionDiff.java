@@ -83,7 +83,7 @@ final class HostedPartitionDiff {
      * are deleted or created on disk. This method runs only the first step of that disk work, and
      * {@link #proceed} runs the rest.
      */
-    void act(MetadataImage image) {
+    void apply(MetadataImage image) {
         ImageDelta delta = ImageDelta.between(appliedImage, image, brokerId);
         List<TopicPartition> work = new ArrayList<>();
         for (ImageDelta.Gone removed : delta.gone()) {
@@ -202,7 +202,7 @@ final class HostedPartitionDiff {
     /** Tries again to open replicas that could not be opened. */
     void openAgain() {
         if (!hosted.unopened().isEmpty()) {
-            act(appliedImage);
+            apply(appliedImage);
         } else {
             cleanUp();
         }
@@ -305,7 +305,7 @@ final class HostedPartitionDiff {
     /** Applies topic defaults that have changed without a new image. */
     void followDefaults(MetadataImage image) {
         if (!store.topicDefaults().equals(defaults)) {
-            act(image);
+            apply(image);
         }
     }
 }

@@ -123,7 +123,7 @@ public final class LogReports {
         }
         boolean staysGivenUp =
                 usable != null
-                        && usable.log().isDamaged()
+                        && usable.log().isCorrupt()
                         && partition
                                 .logOf(self.brokerId())
                                 .filter(log -> !log.usable())
@@ -184,8 +184,8 @@ public final class LogReports {
         if (log.latestEpoch() > leaderEpoch) {
             end = log.endOffsetOfEpoch(leaderEpoch).offset();
         }
-        if (log.isDamaged()) {
-            for (Damage each : log.damages()) {
+        if (log.isCorrupt()) {
+            for (Damage each : log.corruptions()) {
                 end = each.offset() < 0 ? end : Math.min(end, each.offset());
             }
         }

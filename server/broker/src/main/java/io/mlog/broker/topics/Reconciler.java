@@ -188,7 +188,7 @@ public final class Reconciler implements AutoCloseable {
             recover(image);
         }
         if (image.appliedIndex() > reconciledIndex) {
-            changes.act(image);
+            changes.apply(image);
             // The recovered logs belong to this image, so all are hosted before the next one.
             while (starting && !changes.backlog().isEmpty()) {
                 changes.proceed();

@@ -103,7 +103,7 @@ class LateLogsTest extends OneOfThreeBrokers {
         passSeconds(60);
 
         assertThat(hosted.unopened()).isEmpty();
-        assertThat(hosted(ORDERS).log().isDamaged()).isTrue();
+        assertThat(hosted(ORDERS).log().isCorrupt()).isTrue();
         assertThat(
                         disk.readFirst(directory.resolve("00000000000000000000-cut-1.log"), 1000)
                                 .remaining())

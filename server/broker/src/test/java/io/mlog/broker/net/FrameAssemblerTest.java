@@ -246,7 +246,7 @@ class FrameAssemblerTest {
             int most = Math.min(piece, stream.readableBytes());
             keeping.feed(ByteBufAllocator.DEFAULT.directBuffer(most).writeBytes(stream, most));
             for (ByteBuffer frame = keeping.next(); frame != null; frame = keeping.next()) {
-                lengths.add(keeping.tooLong());
+                lengths.add(keeping.oversizedLength());
                 found.add(copy(frame));
             }
             assertThat(budget.heldBytes()).isLessThanOrEqualTo(FrameAssembler.BEGINNING_BYTES);

@@ -298,7 +298,7 @@ final class TestBroker implements AutoCloseable {
                 }
             }
         }
-        sessions.metadataActed();
+        sessions.metadataApplied();
     }
 
     private Partition host(TopicImage topic, PartitionImage partition) {

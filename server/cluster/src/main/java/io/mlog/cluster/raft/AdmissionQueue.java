@@ -65,7 +65,7 @@ final class AdmissionQueue {
                 check(next);
             } catch (RuntimeException bug) {
                 LOG.error("a metadata change could not be validated", bug);
-                next.proposal.refused(
+                next.proposal.rejected(
                         ErrorCode.UNKNOWN_SERVER_ERROR,
                         "the change could not be validated: " + bug);
             }
@@ -120,6 +120,6 @@ final class AdmissionQueue {
             loggedNanos = System.nanoTime();
             LOG.warn("{}", rejection.message());
         }
-        proposal.refused(rejection.code(), rejection.message());
+        proposal.rejected(rejection.code(), rejection.message());
     }
 }

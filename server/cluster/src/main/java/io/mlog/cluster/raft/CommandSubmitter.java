@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * submitted one after another keep their order, unless one is retried.
  */
 final class CommandSubmitter {
-    private static final int RETRY_MS = 10;
+    /** {@code Retry} is not used, because this module cannot depend on services. */
+private static final int RETRY_MS = 10;
 
     private final int maxPending;
     private final int timeoutMs;
@@ -108,12 +109,12 @@ final class CommandSubmitter {
      */
     boolean take(Submission submission, long callId, long term) {
         byCall.put(callId, submission);
-        if (submission.take(callId, term) && !submission.isDone()) {
+        if (submission.markSent(callId, term) && !submission.isDone()) {
             if (term >= appliedTerm) {
                 return true;
             }
             // A later term was already applied, so termApplied would not detect the command's loss.
-            submission.untaken(callId, "the controller changed");
+            submission.markUnsent(callId, "the controller changed");
         }
         byCall.remove(callId);
         return false;
@@ -125,7 +126,7 @@ final class CommandSubmitter {
      * @return whether the command should be submitted again
      */
     boolean untaken(Submission submission, long callId, String reason) {
-        boolean again = submission.untaken(callId, reason);
+        boolean again = submission.markUnsent(callId, reason);
         if (again) {
             byCall.remove(callId);
         }
@@ -136,7 +137,7 @@ final class CommandSubmitter {
     void applied(long callId, CommandResult result) {
         Submission submission = byCall.get(callId);
         if (submission != null) {
-            submission.answer(result);
+            submission.complete(result);
         }
     }
 
@@ -249,7 +250,7 @@ final class CommandSubmitter {
             return;
         }
         if (leaders.find() instanceof Found.Nobody) {
-            leaders.ask();
+            leaders.discover();
             retryLater();
             return;
         }

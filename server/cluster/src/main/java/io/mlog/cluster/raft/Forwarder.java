@@ -254,7 +254,7 @@ final class Forwarder {
             return;
         }
         CompletableFuture<Long> reached = applied.reached(index);
-        reached.thenAccept(any -> submission.answer(result));
+        reached.thenAccept(any -> submission.complete(result));
         submission.result().whenComplete((done, failure) -> reached.cancel(false));
     }
 }

@@ -64,7 +64,7 @@ final class LeaderLocator {
     }
 
     /** Returns this node's view of the term and the leader, as a response to other nodes. */
-    QuorumReply.Leads tell() {
+    QuorumReply.Leads currentLeader() {
         DivisionInfo info = server.info();
         return new QuorumReply.Leads(
                 info.getCurrentTerm(),
@@ -97,7 +97,7 @@ final class LeaderLocator {
     /**
      * Queries the known peers for the leader in the background, unless a query is already running.
      */
-    void ask() {
+    void discover() {
         if (querying.compareAndSet(false, true)) {
             Thread.ofVirtual().name("raft-ask").start(this::queryPeers);
         }

@@ -57,7 +57,7 @@ final class LeaderRpcService implements LeaderService {
     public QuorumReply submit(ForwardedCommands commands) {
         DivisionInfo info = server.info();
         if (!info.isLeader() || info.getCurrentTerm() != commands.term()) {
-            return leaders.tell();
+            return leaders.currentLeader();
         }
         if (!info.isLeaderReady()) {
             return new QuorumReply.TryLater(server.id() + " has only just become the controller");
@@ -71,7 +71,7 @@ final class LeaderRpcService implements LeaderService {
                                     ClientInvocationId.valueOf(client, each.callId()),
                                     commands.term(),
                                     each.bytes())
-                            : Proposal.cameBefore());
+                            : Proposal.duplicate());
         }
         return new QuorumReply.Outcomes(outcomes(proposed, commands.timeoutMs()));
     }
@@ -97,7 +97,7 @@ final class LeaderRpcService implements LeaderService {
             return new QuorumReply.Committed(
                     contact.committed().get(bounded(timeoutMs), TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
-            return leaders.tell();
+            return leaders.currentLeader();
         } catch (TimeoutException e) {
             return new QuorumReply.TryLater(
                     "no majority confirmed that " + server.id() + " is the controller");
@@ -109,7 +109,7 @@ final class LeaderRpcService implements LeaderService {
 
     @Override
     public QuorumReply whoLeads() {
-        return leaders.tell();
+        return leaders.currentLeader();
     }
 
     @Override
@@ -120,7 +120,7 @@ final class LeaderRpcService implements LeaderService {
                                 .broker(nodeId)
                                 .map(broker ->
                                         new PeerId(broker.nodeId(), broker.acceptedDirectory())))
-                : leaders.tell();
+                : leaders.currentLeader();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         void applied(MetadataImage image);
 
         /** The command of {@code invocation} was applied; on the apply thread. */
-        void answered(ClientInvocationId invocation, CommandResult result);
+        void commandApplied(ClientInvocationId invocation, CommandResult result);
 
         /**
          * All entries up to {@code to} are applied, whether commands or not; on the apply thread.
@@ -194,7 +194,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             if (transaction.getStateMachineContext() instanceof Proposal proposal) {
                 proposal.applied(entry.getIndex(), result);
             }
-            events.answered(ClientInvocationId.valueOf(entry.getStateMachineLogEntry()), result);
+            events.commandApplied(ClientInvocationId.valueOf(entry.getStateMachineLogEntry()), result);
             events.advanced(getLastAppliedTermIndex());
             machine.takeDueComparison().ifPresent(events::comparisonDue);
             if (recordsSinceSnapshot >= RECORDS_BETWEEN_SNAPSHOTS) {

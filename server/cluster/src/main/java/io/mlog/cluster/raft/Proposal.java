@@ -36,7 +36,7 @@ final class Proposal {
      * Returns a completed proposal for a duplicate command. The first proposal decides the
      * command's outcome.
      */
-    static Proposal cameBefore() {
+    static Proposal duplicate() {
         Proposal duplicate = new Proposal(0);
         duplicate.settled.complete(
                 new Settled.Otherwise(
@@ -77,7 +77,7 @@ final class Proposal {
     }
 
     /** Completes the proposal with an error that is returned to the caller without a retry. */
-    void refused(ErrorCode code, String message) {
+    void rejected(ErrorCode code, String message) {
         settled.complete(new Settled.Otherwise(new CommandOutcome.Refused(code, message)));
     }
 

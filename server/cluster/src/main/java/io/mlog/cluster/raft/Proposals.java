@@ -48,7 +48,7 @@ final class Proposals {
         Proposal proposal = new Proposal(term);
         if (count.incrementAndGet() > maxPending) {
             count.decrementAndGet();
-            proposal.refused(ErrorCode.NOT_READY, tooMany());
+            proposal.rejected(ErrorCode.NOT_READY, tooMany());
             return proposal;
         }
         open.put(id, proposal);
@@ -145,11 +145,11 @@ final class Proposals {
         if (failure == null) {
             proposal.failed("the metadata log rejected the change: " + RatisErrors.root(cause));
         } else if (proposal.isAppended()) {
-            proposal.refused(
+            proposal.rejected(
                     ErrorCode.REQUEST_TIMED_OUT,
                     "the change may still be applied later, but " + RatisErrors.sentence(failure));
         } else {
-            proposal.refused(RatisErrors.code(failure), RatisErrors.sentence(failure));
+            proposal.rejected(RatisErrors.code(failure), RatisErrors.sentence(failure));
         }
     }
 }

@@ -500,7 +500,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         }
 
         @Override
-        public void answered(ClientInvocationId invocation, CommandResult result) {
+        public void commandApplied(ClientInvocationId invocation, CommandResult result) {
             if (invocation.getClientId().equals(server.client())) {
                 commands.applied(invocation.getLongId(), result);
             }

@@ -152,7 +152,7 @@ final class ReadBarriers {
                 return false;
             }
             case Found.Nobody nobody -> {
-                leaders.ask();
+                leaders.discover();
                 return false;
             }
         }

@@ -67,7 +67,7 @@ final class Submission {
      * @param newCallId a call ID that was never used before
      * @return false if the command was already sent, or the submission is complete
      */
-    synchronized boolean take(long newCallId, long leaderTerm) {
+    synchronized boolean markSent(long newCallId, long leaderTerm) {
         if (state != State.UNSENT || isDone()) {
             return false;
         }
@@ -82,7 +82,7 @@ final class Submission {
      *
      * @return whether the command must be sent to another leader
      */
-    synchronized boolean untaken(long sentCallId, String why) {
+    synchronized boolean markUnsent(long sentCallId, String why) {
         if (state == State.UNSENT || callId != sentCallId || isDone()) {
             return false;
         }
@@ -117,7 +117,7 @@ final class Submission {
         return state == State.UNSENT ? OptionalLong.empty() : OptionalLong.of(callId);
     }
 
-    void answer(CommandResult response) {
+    void complete(CommandResult response) {
         result.complete(response);
     }
 

@@ -94,7 +94,7 @@ final class DefaultsDecider {
             if (!after.isConfiguredAs(before)) {
                 records.addAll(BacklogDecider.reconfigure(image, before, after));
                 if (after.uncleanElectionEnabled() && !before.uncleanElectionEnabled()) {
-                    TopicConfigDecider.electWhereNobodyLeads(changed, after, records);
+                    TopicConfigDecider.electLeaderlessPartitions(changed, after, records);
                 }
             }
         }

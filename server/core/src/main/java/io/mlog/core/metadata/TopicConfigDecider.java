@@ -112,7 +112,7 @@ final class TopicConfigDecider {
             records.addAll(MinIsrDecider.unmark(image, topic.name()));
         }
         if (changed.uncleanElectionEnabled()) {
-            electWhereNobodyLeads(image, topic, records);
+            electLeaderlessPartitions(image, topic, records);
         }
         return Decision.acceptTopic(topic.name(), records);
     }
@@ -130,7 +130,7 @@ final class TopicConfigDecider {
         return fewest;
     }
 
-    static void electWhereNobodyLeads(
+    static void electLeaderlessPartitions(
             MetadataImage image, TopicImage topic, List<MetadataRecord> records) {
         LiveBrokers live = new LiveBrokers(image);
         for (PartitionImage partition : topic.partitions()) {

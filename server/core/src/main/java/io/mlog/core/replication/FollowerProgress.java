@@ -18,7 +18,7 @@ final class FollowerProgress {
     static final long UNSEEN = -1;
 
     /** The broker epoch of a follower whose broker is not live, and so may not be in the ISR. */
-    static final long NO_BOOT = -1;
+    static final long NO_BROKER_EPOCH = -1;
 
     /**
      * A follower that receives responses fetches at least every 500 ms. One that receives none
@@ -27,7 +27,7 @@ final class FollowerProgress {
     private static final long RECONNECT_GAP_MS = 2500;
 
     private final int brokerId;
-    private long brokerEpoch = NO_BOOT;
+    private long brokerEpoch = NO_BROKER_EPOCH;
     private boolean committed;
     private boolean eligible;
     private boolean proposed;
@@ -96,7 +96,7 @@ final class FollowerProgress {
      * Resets the progress if the broker has a new incarnation, because the progress of one
      * incarnation says nothing about the log of another.
      */
-    void boot(long currentEpoch, long nowMs) {
+    void updateBrokerEpoch(long currentEpoch, long nowMs) {
         if (currentEpoch != brokerEpoch) {
             brokerEpoch = currentEpoch;
             idle = null;
@@ -110,7 +110,7 @@ final class FollowerProgress {
     }
 
     boolean isLive(long epoch) {
-        return brokerEpoch != NO_BOOT && brokerEpoch == epoch;
+        return brokerEpoch != NO_BROKER_EPOCH && brokerEpoch == epoch;
     }
 
     /**
@@ -156,8 +156,8 @@ final class FollowerProgress {
      * Whether the follower needs no ticks: its broker is fenced, or a live session keeps renewing
      * its idle fetch.
      */
-    boolean rests(Predicate<FetchHeartbeat> alive) {
-        return brokerEpoch == NO_BOOT
+    boolean isIdle(Predicate<FetchHeartbeat> alive) {
+        return brokerEpoch == NO_BROKER_EPOCH
                 || (idle != null && !idle.hasEnded() && alive.test(idle.heartbeat()));
     }
 
@@ -185,7 +185,7 @@ final class FollowerProgress {
 
     /** Whether the follower is in the ISR and its broker is live, according to the metadata. */
     boolean isLiveMember() {
-        return committed && brokerEpoch != NO_BOOT;
+        return committed && brokerEpoch != NO_BROKER_EPOCH;
     }
 
     /** The time since the follower's last request, ignoring retries after a timeout. */
@@ -198,7 +198,7 @@ final class FollowerProgress {
         lastCaughtUpMs = nowMs;
     }
 
-    long sinceCurrentMs(long nowMs) {
+    long sinceCaughtUpMs(long nowMs) {
         return nowMs - lastCaughtUpMs;
     }
 
@@ -206,7 +206,7 @@ final class FollowerProgress {
      * Resets the stall timer if the follower has reached {@code safeOffset}, the offset below which
      * the leader's own log has the configured durability.
      */
-    void looked(long safeOffset, long nowMs) {
+    void updateProgress(long safeOffset, long nowMs) {
         if (hasReached(safeOffset)) {
             lastProgressMs = nowMs;
         }
@@ -223,10 +223,10 @@ final class FollowerProgress {
     }
 
     /** Whether the follower should be in the ISR. */
-    boolean deserves(long joinOffset, long joinLogStart, IsrLimits limits, long nowMs) {
+    boolean qualifiesForIsr(long joinOffset, long joinLogStart, IsrLimits limits, long nowMs) {
         boolean keepsUp =
                 nowMs - lastCaughtUpMs <= limits.lagTimeMs() && !isStalled(limits, nowMs);
-        return brokerEpoch != NO_BOOT
+        return brokerEpoch != NO_BROKER_EPOCH
                 && keepsUp
                 && (committed || (hasReached(joinOffset) && logStartOffset >= joinLogStart));
     }
@@ -237,7 +237,7 @@ final class FollowerProgress {
      */
     boolean catchesUp(long safeOffset, IsrLimits limits, long nowMs) {
         return committed
-                && brokerEpoch != NO_BOOT
+                && brokerEpoch != NO_BROKER_EPOCH
                 && fetchOffset != UNSEEN
                 && fetchOffset < safeOffset
                 && !isStalled(limits, nowMs);

@@ -18,14 +18,14 @@ public record FollowerRules(int leaderId, int leaderEpoch) {
      * @param requestLastEpoch the leader epoch of the last record when the request was sent
      * @param lastEpoch the leader epoch of the last record now
      */
-    public boolean takes(
-            int askedLeader,
+    public boolean acceptsResponse(
+            int requestLeader,
             int requestEpoch,
             long requestOffset,
             int requestLastEpoch,
             long logEndOffset,
             int lastEpoch) {
-        return askedLeader == leaderId
+        return requestLeader == leaderId
                 && requestEpoch == leaderEpoch
                 && requestOffset == logEndOffset
                 && requestLastEpoch == lastEpoch;

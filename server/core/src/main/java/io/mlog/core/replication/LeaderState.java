@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * each follower, advances the high watermark (R1, R2), and decides which ISR to propose (R4). The
  * rule numbers refer to {@code docs/internals/replication.md}.
  *
- * <p>Events arrive through {@link #local}, {@link #fetched}, {@link #changed} and {@link #tick}.
+ * <p>Events arrive through {@link #updateLocalLog}, {@link #fetched}, {@link #changed} and {@link #tick}.
  * The caller then reads the high watermark and takes the {@link #proposal}. The leader learns the
  * outcome of a proposal only from {@link #changed}: an image with a higher partition epoch ends
  * every proposal of a lower epoch. A rejection or a timeout ends no proposal, because the command
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the partition's lock. Allocates nothing unless there is an ISR change to propose.
  */
 public final class LeaderState {
-    /** A proposal is sent again if no image has ended it within this time. */
+    /** A proposal is sent again if no image has ended it within this time. {@code Retry} is not used, because core cannot depend on services. */
     private static final long PROPOSAL_RETRY_MS = 1000;
 
     private final IsrMember self;
@@ -86,7 +86,7 @@ public final class LeaderState {
      * Whether the high watermark has reached the epoch's start offset. Until then the previous
      * leader may have exposed a higher value, so this leader does not report its own (R8).
      */
-    public boolean settled() {
+    public boolean hasReachedEpochStart() {
         return highWatermark.value() >= epochStart;
     }
 
@@ -106,7 +106,7 @@ public final class LeaderState {
     }
 
     /** Records an append or flush of the leader's own log, which may advance the high watermark. */
-    public void local(Durability durability, long flushedOffset, long logEndOffset) {
+    public void updateLocalLog(Durability durability, long flushedOffset, long logEndOffset) {
         safeOffset = durability.safeOffset(flushedOffset, logEndOffset);
         advance();
     }
@@ -139,7 +139,7 @@ public final class LeaderState {
      * Returns an idle fetch, which is a cheaper way to repeat the follower's last {@link #fetched}.
      * Returns null unless the follower is in the ISR and has all records.
      *
-     * @param ended runs, on any thread, when the idle fetch ends; see {@link #rests}
+     * @param ended runs, on any thread, when the idle fetch ends; see {@link #isIdle}
      */
     public @Nullable IdleFetch idleFetch(
             IsrMember replica, long logEndOffset, FetchHeartbeat heartbeat, Runnable ended) {
@@ -246,7 +246,7 @@ public final class LeaderState {
             earliestResignationMs = now + limits.lagTimeMs();
         }
         for (FollowerProgress each : followers) {
-            each.looked(safeOffset, now);
+            each.updateProgress(safeOffset, now);
         }
         review(now);
     }
@@ -256,12 +256,12 @@ public final class LeaderState {
      * nothing until an idle fetch ends, a session is no longer alive, the controller is silent, or
      * the metadata or the avoided brokers change.
      */
-    public boolean rests(Predicate<FetchHeartbeat> alive) {
+    public boolean isIdle(Predicate<FetchHeartbeat> alive) {
         if (proposalOpen || !avoided.isEmpty()) {
             return false;
         }
         for (FollowerProgress each : followers) {
-            if (!each.rests(alive)) {
+            if (!each.isIdle(alive)) {
                 return false;
             }
         }
@@ -288,7 +288,7 @@ public final class LeaderState {
                             each.brokerId(),
                             each.committed(),
                             each.fetchOffset(),
-                            each.sinceCurrentMs(now)));
+                            each.sinceCaughtUpMs(now)));
         }
         return all;
     }
@@ -318,7 +318,7 @@ public final class LeaderState {
         for (FollowerProgress each : followers) {
             each.endIdle();
             Long brokerEpoch = newer.liveBoots().get(each.brokerId());
-            each.boot(brokerEpoch == null ? FollowerProgress.NO_BOOT : brokerEpoch, now);
+            each.updateBrokerEpoch(brokerEpoch == null ? FollowerProgress.NO_BROKER_EPOCH : brokerEpoch, now);
             if (newPartitionEpoch) {
                 each.committed(
                         newer.isr().contains(each.brokerId()),
@@ -428,7 +428,7 @@ public final class LeaderState {
     }
 
     private boolean qualifies(FollowerProgress follower, long now) {
-        return follower.deserves(joinOffset(), joinLogStart, limits, now);
+        return follower.qualifiesForIsr(joinOffset(), joinLogStart, limits, now);
     }
 
     /** How many replicas keep up, the leader included. */

@@ -96,7 +96,7 @@ class HighWatermarkRulesTest {
         Leader leader = new Leader(90, 1, 1);
         leader.logEnd = 150;
 
-        leader.leadership.local(Durability.OS, 100, 150);
+        leader.leadership.updateLocalLog(Durability.OS, 100, 150);
 
         assertThat(leader.hw()).isEqualTo(150);
     }
@@ -244,12 +244,12 @@ class HighWatermarkRulesTest {
     @Test
     void isSettledOnlyOnceItHasReachedTheEpochsStart() {
         Leader leader = new Leader(90, 1, 1, 2);
-        assertThat(leader.leadership.settled()).isFalse();
+        assertThat(leader.leadership.hasReachedEpochStart()).isFalse();
         leader.fetched(2, 99);
-        assertThat(leader.leadership.settled()).isFalse();
+        assertThat(leader.leadership.hasReachedEpochStart()).isFalse();
 
         leader.fetched(2, 100);
-        assertThat(leader.leadership.settled()).isTrue();
+        assertThat(leader.leadership.hasReachedEpochStart()).isTrue();
     }
 
     @Test

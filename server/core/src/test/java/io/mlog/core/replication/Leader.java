@@ -55,7 +55,7 @@ final class Leader {
     }
 
     Leader flushed(long offset) {
-        leadership.local(Durability.GROUP, offset, logEnd);
+        leadership.updateLocalLog(Durability.GROUP, offset, logEnd);
         return this;
     }
 

@@ -117,12 +117,12 @@ class LogComparisonTest {
     void anAnswerIsTakenOnlyWhileLeaderEpochAndLogEndAreThoseItWasAskedWith() {
         FollowerRules following = new FollowerRules(2, 7);
 
-        assertThat(following.takes(2, 7, 100, 5, 100, 5)).isTrue();
-        assertThat(following.takes(3, 7, 100, 5, 100, 5)).isFalse();
-        assertThat(following.takes(2, 6, 100, 5, 100, 5)).isFalse();
-        assertThat(following.takes(2, 8, 100, 5, 100, 5)).isFalse();
-        assertThat(following.takes(2, 7, 100, 5, 101, 5)).isFalse();
-        assertThat(following.takes(2, 7, 100, 5, 99, 5)).isFalse();
-        assertThat(following.takes(2, 7, 100, 5, 100, 6)).isFalse();
+        assertThat(following.acceptsResponse(2, 7, 100, 5, 100, 5)).isTrue();
+        assertThat(following.acceptsResponse(3, 7, 100, 5, 100, 5)).isFalse();
+        assertThat(following.acceptsResponse(2, 6, 100, 5, 100, 5)).isFalse();
+        assertThat(following.acceptsResponse(2, 8, 100, 5, 100, 5)).isFalse();
+        assertThat(following.acceptsResponse(2, 7, 100, 5, 101, 5)).isFalse();
+        assertThat(following.acceptsResponse(2, 7, 100, 5, 99, 5)).isFalse();
+        assertThat(following.acceptsResponse(2, 7, 100, 5, 100, 6)).isFalse();
     }
 }

@@ -91,7 +91,7 @@ final class SchemasReader {
      * a broker that resumes after a pause first receives old heartbeats.
      */
     private CompletableFuture<MetadataImage> currentMetadata() {
-        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
+        if (broker.records().isFenced(FencingRecordService.Cause.METADATA)) {
             return CompletableFuture.failedFuture(lostContact());
         }
         return broker.log()

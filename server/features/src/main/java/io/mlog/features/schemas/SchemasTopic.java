@@ -338,7 +338,7 @@ final class SchemasTopic implements RegistryLog {
 
     /** An isolated broker may have been replaced as the leader. */
     private void requireMetadata() {
-        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
+        if (broker.records().isFenced(FencingRecordService.Cause.METADATA)) {
             throw SchemasReader.lostContact();
         }
     }

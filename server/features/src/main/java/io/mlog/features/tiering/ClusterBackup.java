@@ -5,7 +5,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Coverage;
 import io.mlog.features.FeatureContext;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -150,8 +150,8 @@ public final class ClusterBackup implements Feature, BackupService {
         StopScope scope = new StopScope(image, self, staying, broker.log().leadership().voters());
         if (scope.needsBackup(settings.schemasTopic())) {
             broker.records()
-                    .cutOff(
-                            From.STOP,
+                    .fence(
+                            Cause.STOP,
                             name -> image.partition(name).filter(scope::goesOffline).isPresent(),
                             "the broker is stopping; retry in a moment");
             backup.await(start(scope::includes));

@@ -4,7 +4,7 @@ import io.mlog.config.RemoteSettings;
 import io.mlog.config.StoreUrl;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
-import io.mlog.features.FencingRecordService.From;
+import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.Partition;
@@ -63,15 +63,15 @@ public final class ClusterRestore implements Feature, RestoreService {
 
     @Override
     public void published(MetadataImage image) {
-        boolean rejecting = broker.records().isCutOff(From.RESTORE);
+        boolean rejecting = broker.records().isFenced(Cause.RESTORE);
         if (image.remote().isRestoring() && !rejecting) {
             broker.records()
-                    .cutOff(
-                            From.RESTORE,
+                    .fence(
+                            Cause.RESTORE,
                             partition -> true,
                             "the cluster is being restored from a backup; retry later");
         } else if (!image.remote().isRestoring() && rejecting) {
-            broker.records().rejoined(From.RESTORE);
+            broker.records().unfence(Cause.RESTORE);
         }
     }
 

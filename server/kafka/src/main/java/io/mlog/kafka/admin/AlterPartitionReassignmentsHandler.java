@@ -56,7 +56,7 @@ public final class AlterPartitionReassignmentsHandler
     }
 
     @Override
-    public void answer(AlterPartitionReassignmentsRequestData request, Call call) {
+    public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
         if (!call.caller().checkCluster(Operation.ALTER)) {
             call.reply(failed(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED.kafkaCode(), null));
             return;

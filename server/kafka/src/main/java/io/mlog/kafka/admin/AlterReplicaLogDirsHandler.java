@@ -50,7 +50,7 @@ public final class AlterReplicaLogDirsHandler implements ApiHandler<AlterReplica
     }
 
     @Override
-    public void answer(AlterReplicaLogDirsRequest request, Call call) {
+    public void handle(AlterReplicaLogDirsRequest request, Call call) {
         boolean allowed = call.caller().checkCluster(Operation.ALTER);
         Errors otherwise = allowed ? Errors.LOG_DIR_NOT_FOUND : Errors.CLUSTER_AUTHORIZATION_FAILED;
         String own = broker.logDirectory().path();

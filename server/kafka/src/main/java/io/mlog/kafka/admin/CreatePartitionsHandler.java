@@ -47,7 +47,7 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
     }
 
     @Override
-    public void answer(CreatePartitionsRequest request, Call call) {
+    public void handle(CreatePartitionsRequest request, Call call) {
         ChangeBudget budget = new ChangeBudget(limits);
         List<CompletableFuture<CreatePartitionsTopicResult>> results = new ArrayList<>();
         for (CreatePartitionsTopic topic : request.topics()) {

@@ -61,7 +61,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     }
 
     @Override
-    public void answer(CreateTopicsRequest request, Call call) {
+    public void handle(CreateTopicsRequest request, Call call) {
         ChangeBudget budget = new ChangeBudget(limits);
         Set<String> duplicates = duplicates(request);
         Set<String> seen = new HashSet<>();

@@ -52,7 +52,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     @Override
-    public void answer(DeleteRecordsRequestData request, Call call) {
+    public void handle(DeleteRecordsRequestData request, Call call) {
         List<CompletableFuture<DeleteRecordsTopicResult>> results = new ArrayList<>();
         long timeoutMs =
                 request.timeoutMs() > 0

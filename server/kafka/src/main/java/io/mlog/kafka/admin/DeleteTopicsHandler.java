@@ -52,7 +52,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     }
 
     @Override
-    public void answer(DeleteTopicsRequestData request, Call call) {
+    public void handle(DeleteTopicsRequestData request, Call call) {
         MetadataImage image = topics.metadata();
         ChangeBudget budget = new ChangeBudget(limits);
         List<CompletableFuture<DeletableTopicResult>> results = new ArrayList<>();

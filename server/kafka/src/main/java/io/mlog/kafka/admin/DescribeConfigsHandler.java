@@ -55,7 +55,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     }
 
     @Override
-    public void answer(DescribeConfigsRequestData request, Call call) {
+    public void handle(DescribeConfigsRequestData request, Call call) {
         DescribeConfigsResponseData response = describeAll(request, call);
         short unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.kafkaCode();
         if (response.results().stream().anyMatch(result -> result.errorCode() == unknown)) {

@@ -56,7 +56,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     }
 
     @Override
-    public void answer(DescribeLogDirsRequest request, Call call) {
+    public void handle(DescribeLogDirsRequest request, Call call) {
         if (!call.caller().checkCluster(Operation.DESCRIBE)) {
             call.reply(
                     new DescribeLogDirsResponseData()

@@ -53,7 +53,7 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
     }
 
     @Override
-    public void answer(DescribeProducersRequest request, Call call) {
+    public void handle(DescribeProducersRequest request, Call call) {
         DescribeProducersResponseData response = new DescribeProducersResponseData();
         int left = MAX_PRODUCERS;
         for (NamedPartitions topic : request.topics()) {

@@ -46,7 +46,7 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
     }
 
     @Override
-    public void answer(ElectLeadersRequest request, Call call) {
+    public void handle(ElectLeadersRequest request, Call call) {
         Answer answer = new Answer();
         if (request.topics() != null) {
             request.topics().forEach(answer::open);

@@ -52,7 +52,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<AlterCon
     }
 
     @Override
-    public void answer(AlterConfigsRequest request, Call call) {
+    public void handle(AlterConfigsRequest request, Call call) {
         ChangeBudget budget = new ChangeBudget(limits);
         List<CompletableFuture<AlterConfigsResourceResponse>> results = new ArrayList<>();
         for (AlterConfigsRequest.Resource resource : request.resources()) {

@@ -58,7 +58,7 @@ public final class ListConfigResourcesHandler
     }
 
     @Override
-    public void answer(ListConfigResourcesRequestData request, Call call) {
+    public void handle(ListConfigResourcesRequestData request, Call call) {
         ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
         if (!call.caller().checkCluster(Operation.DESCRIBE_CONFIGS)) {
             call.reply(response.setErrorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.kafkaCode()));

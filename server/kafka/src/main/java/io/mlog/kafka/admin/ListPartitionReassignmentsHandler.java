@@ -46,7 +46,7 @@ public final class ListPartitionReassignmentsHandler
     }
 
     @Override
-    public void answer(ListPartitionReassignmentsRequestData request, Call call) {
+    public void handle(ListPartitionReassignmentsRequestData request, Call call) {
         ListPartitionReassignmentsResponseData response =
                 new ListPartitionReassignmentsResponseData();
         if (!call.caller().checkCluster(Operation.DESCRIBE)) {

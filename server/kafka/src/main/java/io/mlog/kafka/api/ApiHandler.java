@@ -30,7 +30,7 @@ public interface ApiHandler<Q> {
      * Must answer the call exactly once, now or later, unless it has {@linkplain
      * KafkaConnection#postpone postponed} the request. Does not block.
      */
-    void answer(Q request, Call call);
+    void handle(Q request, Call call);
 
     /**
      * Answers a request that is too large to be read; only where Kafka has no response for that,
@@ -39,7 +39,7 @@ public interface ApiHandler<Q> {
      * @param body the request without its header, and maybe without its end
      * @param why for people
      */
-    default void refuse(ByteBuffer body, Call call, String why) {
+    default void reject(ByteBuffer body, Call call, String why) {
         ApiKeys api = ApiKeys.forId(versions().key());
         RequestBeginning.of(api, call.version(), body)
                 .flatMap(known ->

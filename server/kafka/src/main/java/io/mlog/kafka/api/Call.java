@@ -193,7 +193,7 @@ public final class Call {
     }
 
     /** Ends the call without a reply, as the client requested. */
-    public void nothing() {
+    public void completeWithoutResponse() {
         deliver(new KafkaReply.Nothing(api.api()));
     }
 

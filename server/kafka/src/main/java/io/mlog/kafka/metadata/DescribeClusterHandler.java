@@ -44,7 +44,7 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
     }
 
     @Override
-    public void answer(DescribeClusterRequestData request, Call call) {
+    public void handle(DescribeClusterRequestData request, Call call) {
         if (request.endpointType() != BROKERS) {
             call.reply(wrongEndpoint(request.endpointType()));
             return;

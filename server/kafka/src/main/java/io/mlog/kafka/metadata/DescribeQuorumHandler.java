@@ -53,7 +53,7 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
     }
 
     @Override
-    public void answer(DescribeQuorumRequestData request, Call call) {
+    public void handle(DescribeQuorumRequestData request, Call call) {
         if (!meansMetadata(request)) {
             call.reply(unknown(request));
             return;

@@ -58,7 +58,7 @@ public final class DescribeTopicPartitionsHandler
     }
 
     @Override
-    public void answer(DescribeTopicPartitionsRequestData request, Call call) {
+    public void handle(DescribeTopicPartitionsRequestData request, Call call) {
         MetadataImage image = topics.metadata();
         if (request.topics().stream().allMatch(each -> image.topic(each.name()).isPresent())) {
             call.reply(page(request, image, call));

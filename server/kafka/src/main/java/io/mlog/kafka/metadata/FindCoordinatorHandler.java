@@ -67,7 +67,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     }
 
     @Override
-    public void answer(FindCoordinatorRequestData request, Call call) {
+    public void handle(FindCoordinatorRequestData request, Call call) {
         byte type = request.keyType();
         if (call.version() < FIRST_WITH_SEVERAL) {
             call.replyWhen(

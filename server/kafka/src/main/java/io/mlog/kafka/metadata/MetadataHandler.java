@@ -65,7 +65,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     }
 
     @Override
-    public void answer(MetadataRequestData request, Call call) {
+    public void handle(MetadataRequestData request, Call call) {
         MetadataImage image = topics.metadata();
         if (wantsAll(request, call.version())) {
             call.reply(response.of(request, image, everyTopic(image, call), call));

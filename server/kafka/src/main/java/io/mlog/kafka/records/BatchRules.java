@@ -21,7 +21,7 @@ final class BatchRules {
     private BatchRules() {}
 
     /** Returns the error for the first rule that the batch violates, if any. */
-    static Optional<Refusal> broken(PartitionProduceData partition, short version) {
+    static Optional<Refusal> validate(PartitionProduceData partition, short version) {
         if (!(partition.records() instanceof MemoryRecords records) || records.sizeInBytes() == 0) {
             return reject(ErrorCode.INVALID_RECORD, "there is no record batch; send exactly one");
         }

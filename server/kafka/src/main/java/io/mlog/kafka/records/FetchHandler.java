@@ -63,21 +63,21 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     }
 
     @Override
-    public void answer(FetchRequestData request, Call call) {
-        if (ReplicaFetches.isReplicas(request)) {
-            replicas.answer(request, call);
+    public void handle(FetchRequestData request, Call call) {
+        if (ReplicaFetches.isFromFollower(request)) {
+            replicas.handle(request, call);
             return;
         }
         boolean byTopicId = call.version() >= FIRST_WITH_TOPIC_IDS;
         switch (sessions.plan(request, byTopicId, call.connection())) {
-            case FetchPlan.Refused(Errors error) ->
+            case FetchPlan.Rejected(Errors error) ->
                     call.reply(new FetchResponseData().setErrorCode(error.code()));
             case FetchPlan.Served plan -> serve(plan, request, call);
         }
     }
 
     private void serve(FetchPlan.Served plan, FetchRequestData request, Call call) {
-        FetchAnswer response = new FetchAnswer(plan, topics, readReplicas, addresses, call);
+        FetchResponseBuilder response = new FetchResponseBuilder(plan, topics, readReplicas, addresses, call);
         FetchCommand command = response.command(request, limits);
         if (response.isComplete()) {
             response.send();

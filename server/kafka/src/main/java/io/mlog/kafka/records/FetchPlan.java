@@ -6,13 +6,13 @@ import org.apache.kafka.common.protocol.Errors;
 /** How a consumer's Fetch request is served, with or without a fetch session (KIP-227). */
 public sealed interface FetchPlan {
     /** The request does not match its session, so the client must start a new session. */
-    record Refused(Errors error) implements FetchPlan {}
+    record Rejected(Errors error) implements FetchPlan {}
 
     /** The request is valid and will be served. */
     sealed interface Served extends FetchPlan {}
 
     /** A request without a session: every partition is in the response. */
-    record Whole(List<PartitionFetchRequest> requests) implements Served {}
+    record Sessionless(List<PartitionFetchRequest> requests) implements Served {}
 
     /**
      * The request begins or continues a session.

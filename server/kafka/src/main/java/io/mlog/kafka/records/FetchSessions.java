@@ -176,13 +176,13 @@ public final class FetchSessions {
         }
         FetchSession session = find(request.sessionId(), connection);
         if (session == null) {
-            return new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
+            return new FetchPlan.Rejected(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
         if (session.isByTopicId() != byTopicId) {
-            return new FetchPlan.Refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
+            return new FetchPlan.Rejected(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
         }
         if (session.nextEpoch() != epoch) {
-            return new FetchPlan.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
+            return new FetchPlan.Rejected(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
         return continueSession(session, requests, PartitionFetchRequest.forgotten(request), connection);
     }
@@ -190,13 +190,13 @@ public final class FetchSessions {
     private FetchPlan withoutSession(
             List<PartitionFetchRequest> requests, boolean byTopicId, KafkaConnection connection) {
         if (requests.size() <= MAX_PARTITIONS_WITHOUT_IMPLICIT) {
-            return new FetchPlan.Whole(requests);
+            return new FetchPlan.Sessionless(requests);
         }
         FetchSession session = admitImplicit(requests.size(), byTopicId, connection);
         FetchPlan plan = session == null ? null : session.replace(requests);
         if (plan == null) {
             removeImplicit(connection);
-            return new FetchPlan.Whole(requests);
+            return new FetchPlan.Sessionless(requests);
         }
         connection.whenClosed(this, () -> closed(connection));
         return plan;
@@ -241,7 +241,7 @@ public final class FetchSessions {
         FetchSession session = new FetchSession(nextId(), byTopicId);
         session.update(requests, List.of());
         if (session.size() == 0 || !admit(session, session.size(), connection)) {
-            return new FetchPlan.Whole(requests);
+            return new FetchPlan.Sessionless(requests);
         }
         connection.whenClosed(this, () -> closed(connection));
         return session.first();
@@ -255,11 +255,11 @@ public final class FetchSessions {
         int size = session.sizeWith(requests, forgotten);
         if (size == 0) {
             close(session.id(), connection);
-            return new FetchPlan.Whole(requests);
+            return new FetchPlan.Sessionless(requests);
         }
         if (!keep(session, size, connection)) {
             close(session.id(), connection);
-            return new FetchPlan.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
+            return new FetchPlan.Rejected(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
         // Advance the epoch first, so that an earlier fetch that is still pending cannot mark the
         // changed partitions as up to date.

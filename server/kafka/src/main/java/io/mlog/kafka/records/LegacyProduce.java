@@ -30,7 +30,7 @@ final class LegacyProduce {
 
     /** The same for a request of which only the first partitions are read. */
     static void refuse(ByteBuffer body, Call call, String why) {
-        short version = ProduceRequest.FIRST_ANSWERED;
+        short version = ProduceRequest.FIRST_SUPPORTED_VERSION;
         RequestBeginning.of(ApiKeys.PRODUCE, version, upgraded(body))
                 .map(known -> ProduceRequest.read(new ByteBufferAccessor(known.body()), version))
                 .filter(request ->

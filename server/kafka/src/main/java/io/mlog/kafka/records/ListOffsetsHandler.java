@@ -65,7 +65,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     }
 
     @Override
-    public void answer(ListOffsetsRequestData request, Call call) {
+    public void handle(ListOffsetsRequestData request, Call call) {
         List<CompletableFuture<ListOffsetsTopicResponse>> found =
                 new ArrayList<>(request.topics().size());
         Map<String, Set<Integer>> asked = new HashMap<>();
@@ -79,7 +79,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                     find(
                             topic,
                             partitions,
-                            request.isolationLevel() == FetchAnswer.READ_COMMITTED,
+                            request.isolationLevel() == FetchResponseBuilder.READ_COMMITTED,
                             call.version() >= FIRST_WITH_EPOCHS));
         }
         call.replyWhen(

@@ -44,7 +44,7 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
     }
 
     @Override
-    public void answer(OffsetForLeaderEpochRequest request, Call call) {
+    public void handle(OffsetForLeaderEpochRequest request, Call call) {
         OffsetForLeaderTopicResultCollection topics =
                 new OffsetForLeaderTopicResultCollection(request.topics().size());
         for (OffsetForLeaderEpochRequest.Topic topic : request.topics()) {

@@ -63,15 +63,15 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
      * records.
      */
     @Override
-    public void refuse(ByteBuffer body, Call call, String why) {
-        if (call.version() < ProduceRequest.FIRST_ANSWERED) {
+    public void reject(ByteBuffer body, Call call, String why) {
+        if (call.version() < ProduceRequest.FIRST_SUPPORTED_VERSION) {
             LegacyProduce.refuse(body, call, why);
             return;
         }
         Optional<RequestBeginning> beginning =
                 RequestBeginning.of(ApiKeys.PRODUCE, call.version(), body);
         if (beginning.filter(RequestBeginning::endsInRecords).isEmpty()) {
-            ApiHandler.super.refuse(body, call, why);
+            ApiHandler.super.reject(body, call, why);
             return;
         }
         beginning
@@ -83,12 +83,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
 
     @Override
-    public void answer(ProduceRequest request, Call call) {
-        if (call.version() < ProduceRequest.FIRST_ANSWERED) {
+    public void handle(ProduceRequest request, Call call) {
+        if (call.version() < ProduceRequest.FIRST_SUPPORTED_VERSION) {
             LegacyProduce.refuse(request, call);
             return;
         }
-        ProduceAnswer response = new ProduceAnswer(request.acks(), topics, addresses, call);
+        ProduceResponseBuilder response = new ProduceResponseBuilder(request.acks(), topics, addresses, call);
         if (response.awaitsLeadership(request) && call.connection().postpone(LEADERSHIP_WAIT_MS)) {
             return;
         }

@@ -21,14 +21,14 @@ record ProduceRequest(
         int timeoutMs,
         List<TopicProduceData> topics) {
     /** The first supported version. Requests of earlier versions are rejected. */
-    static final short FIRST_ANSWERED = 3;
+    static final short FIRST_SUPPORTED_VERSION = 3;
 
     static ProduceRequest read(Readable in, short version) {
         FieldReader fields = new FieldReader(in, ApiKeys.PRODUCE, version);
-        String transactionalId = version < FIRST_ANSWERED ? null : fields.nullableString();
+        String transactionalId = version < FIRST_SUPPORTED_VERSION ? null : fields.nullableString();
         short acks = fields.int16();
         int timeoutMs = fields.int32();
-        short topicVersion = (short) Math.max(FIRST_ANSWERED, version);
+        short topicVersion = (short) Math.max(FIRST_SUPPORTED_VERSION, version);
         List<TopicProduceData> topics = fields.list(() -> new TopicProduceData(in, topicVersion));
         fields.end();
         return new ProduceRequest(transactionalId, acks, timeoutMs, topics);

@@ -45,11 +45,11 @@ final class ReplicaFetches {
     }
 
     /** Whether the request comes from a replica and not from a consumer. */
-    static boolean isReplicas(FetchRequestData request) {
+    static boolean isFromFollower(FetchRequestData request) {
         return request.replicaId() > NO_REPLICA || request.replicaState().replicaId() > NO_REPLICA;
     }
 
-    void answer(FetchRequestData request, Call call) {
+    void handle(FetchRequestData request, Call call) {
         if (call.version() < FIRST_WITH_BROKER_EPOCH || !call.allowsAsBroker()) {
             send(ReplicaFetched.refused(ErrorCode.CLUSTER_AUTHORIZATION_FAILED), call);
         } else if (request.sessionEpoch() < ReplicaFetchCommand.FIRST_EPOCH) {

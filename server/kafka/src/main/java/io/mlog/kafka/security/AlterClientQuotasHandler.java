@@ -53,7 +53,7 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
     }
 
     @Override
-    public void answer(AlterClientQuotasRequestData request, Call call) {
+    public void handle(AlterClientQuotasRequestData request, Call call) {
         var response = new AlterClientQuotasResponseData();
         AccessChanges changes =
                 new AccessChanges(

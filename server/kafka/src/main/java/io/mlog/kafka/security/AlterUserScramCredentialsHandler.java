@@ -52,7 +52,7 @@ public final class AlterUserScramCredentialsHandler
     }
 
     @Override
-    public void answer(AlterUserScramCredentialsRequestData request, Call call) {
+    public void handle(AlterUserScramCredentialsRequestData request, Call call) {
         Optional<Refusal> refusal = Refusal.unlessAllowedOnCluster(call.caller(), Operation.ALTER);
         call.replyWhen(
                 refusal.isPresent()

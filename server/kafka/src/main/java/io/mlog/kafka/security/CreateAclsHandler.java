@@ -35,7 +35,7 @@ public final class CreateAclsHandler implements ApiHandler<CreateAclsRequestData
     }
 
     @Override
-    public void answer(CreateAclsRequestData request, Call call) {
+    public void handle(CreateAclsRequestData request, Call call) {
         CreateAclsResponseData response = new CreateAclsResponseData();
         AccessChanges changes =
                 new AccessChanges(

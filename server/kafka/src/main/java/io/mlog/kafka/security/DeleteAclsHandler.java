@@ -59,7 +59,7 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequestData
     }
 
     @Override
-    public void answer(DeleteAclsRequestData request, Call call) {
+    public void handle(DeleteAclsRequestData request, Call call) {
         Optional<Refusal> refusal = KafkaAcls.refusal(security, call.caller(), Operation.ALTER);
         call.replyWhen(
                 refusal.isPresent()

@@ -35,7 +35,7 @@ public final class DescribeAclsHandler implements ApiHandler<DescribeAclsRequest
     }
 
     @Override
-    public void answer(DescribeAclsRequestData request, Call call) {
+    public void handle(DescribeAclsRequestData request, Call call) {
         KafkaAcls.refusal(security, call.caller(), Operation.DESCRIBE)
                 .ifPresentOrElse(
                         refusal ->

@@ -46,7 +46,7 @@ public final class DescribeClientQuotasHandler
     }
 
     @Override
-    public void answer(DescribeClientQuotasRequestData request, Call call) {
+    public void handle(DescribeClientQuotasRequestData request, Call call) {
         var response = new DescribeClientQuotasResponseData();
         call.replyWhen(
                 ServiceFutures.settle(

@@ -46,7 +46,7 @@ public final class DescribeUserScramCredentialsHandler
     }
 
     @Override
-    public void answer(DescribeUserScramCredentialsRequestData request, Call call) {
+    public void handle(DescribeUserScramCredentialsRequestData request, Call call) {
         var response = new DescribeUserScramCredentialsResponseData().setErrorMessage(null);
         call.replyWhen(
                 ServiceFutures.settle(

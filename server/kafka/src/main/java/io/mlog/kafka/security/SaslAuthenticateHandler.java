@@ -33,7 +33,7 @@ public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticat
     }
 
     @Override
-    public void answer(SaslAuthenticateRequestData request, Call call) {
+    public void handle(SaslAuthenticateRequestData request, Call call) {
         ServiceFutures.<Login.Step, Runnable>settle(
                         () -> call.connection().login().step(request.authBytes()),
                         step -> () -> call.reply(response(step)),

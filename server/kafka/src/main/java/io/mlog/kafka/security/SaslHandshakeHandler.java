@@ -29,7 +29,7 @@ public final class SaslHandshakeHandler implements ApiHandler<SaslHandshakeReque
     }
 
     @Override
-    public void answer(SaslHandshakeRequestData request, Call call) {
+    public void handle(SaslHandshakeRequestData request, Call call) {
         Login login = call.connection().login();
         SaslHandshakeResponseData response =
                 new SaslHandshakeResponseData().setMechanisms(login.mechanisms());

@@ -49,7 +49,7 @@ final class ShareAcknowledgeHandler implements ApiHandler<ShareRequest> {
     }
 
     @Override
-    public void answer(ShareRequest request, Call call) {
+    public void handle(ShareRequest request, Call call) {
         try {
             ShareCall share = new ShareCall(request, call, services);
             call.replyWhen(

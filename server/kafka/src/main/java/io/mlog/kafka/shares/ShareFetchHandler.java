@@ -65,7 +65,7 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
     }
 
     @Override
-    public void answer(ShareRequest request, Call call) {
+    public void handle(ShareRequest request, Call call) {
         try {
             ShareCall share = new ShareCall(request, call, services);
             check(request);

@@ -45,7 +45,7 @@ final class ShareStateHandler implements ApiHandler<ShareStateHandler.Request> {
     }
 
     @Override
-    public void answer(Request request, Call call) {
+    public void handle(Request request, Call call) {
         if (!call.allowsAsBroker()) {
             call.reply(rejection(request, Errors.CLUSTER_AUTHORIZATION_FAILED));
             return;

@@ -37,7 +37,7 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
     }
 
     @Override
-    public void answer(AddOffsetsToTxnRequestData request, Call call) {
+    public void handle(AddOffsetsToTxnRequestData request, Call call) {
         TransactionalProducer producer =
                 new TransactionalProducer(
                         request.transactionalId(), request.producerId(), request.producerEpoch());

@@ -60,7 +60,7 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
     }
 
     @Override
-    public void answer(AddPartitionsToTxnRequest request, Call call) {
+    public void handle(AddPartitionsToTxnRequest request, Call call) {
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
         if (call.version() >= AddPartitionsToTxnRequest.FIRST_OF_BROKERS
                 && !call.allowsAsBroker()) {

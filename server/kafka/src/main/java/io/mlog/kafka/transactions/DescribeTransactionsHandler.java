@@ -52,7 +52,7 @@ public final class DescribeTransactionsHandler
     }
 
     @Override
-    public void answer(DescribeTransactionsRequestData request, Call call) {
+    public void handle(DescribeTransactionsRequestData request, Call call) {
         call.replyWhen(
                 ServiceFutures.all(
                                 request.transactionalIds().stream()

@@ -39,7 +39,7 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
     }
 
     @Override
-    public void answer(EndTxnRequestData request, Call call) {
+    public void handle(EndTxnRequestData request, Call call) {
         TransactionalProducer producer =
                 new TransactionalProducer(
                         request.transactionalId(), request.producerId(), request.producerEpoch());

@@ -49,7 +49,7 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
     }
 
     @Override
-    public void answer(InitProducerIdRequestData request, Call call) {
+    public void handle(InitProducerIdRequestData request, Call call) {
         call.replyWhen(
                 ServiceFutures.settle(
                         () -> init(request, call.caller()),

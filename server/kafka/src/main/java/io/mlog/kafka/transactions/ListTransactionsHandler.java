@@ -66,7 +66,7 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
     }
 
     @Override
-    public void answer(ListTransactionsRequestData request, Call call) {
+    public void handle(ListTransactionsRequestData request, Call call) {
         Predicate<Transaction> wanted =
                 filter(request, System.currentTimeMillis())
                         .and(each ->

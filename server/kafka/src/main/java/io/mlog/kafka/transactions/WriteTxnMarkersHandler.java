@@ -45,7 +45,7 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
     }
 
     @Override
-    public void answer(WriteTxnMarkersRequestData request, Call call) {
+    public void handle(WriteTxnMarkersRequestData request, Call call) {
         Caller caller = call.caller();
         boolean commit = request.markers().stream().anyMatch(WritableTxnMarker::transactionResult);
         boolean ofOperator =

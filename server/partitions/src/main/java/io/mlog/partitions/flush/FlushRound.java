@@ -27,8 +27,8 @@ public final class FlushRound {
     }
 
     /** Whether another target may be added. */
-    public boolean hasRoom() {
-        return round.hasRoom();
+    public boolean hasSpace() {
+        return round.hasSpace();
     }
 
     public void add(FlushTarget target) {
@@ -53,7 +53,7 @@ public final class FlushRound {
      * @return how many records became durable
      */
     public long commit(Consumer<FlushTarget> done) {
-        if (!round.isEmpty() && !(written && round.force())) {
+        if (!round.isEmpty() && !(written && round.fsync())) {
             targets.forEach(separately);
             return 0;
         }

@@ -77,7 +77,7 @@ public final class JournalFlusher implements Flusher {
     private void run(FlushRound round, FlushTarget first) {
         meter.measure(() -> {
             round.add(first);
-            while (round.hasRoom()) {
+            while (round.hasSpace()) {
                 FlushTarget next = queue.poll();
                 if (next == null) {
                     break;

@@ -36,7 +36,7 @@ final class OutputWriteback {
             return;
         }
         if (!target.file().startWriteback(startedEnd, bytes) && end - syncedEnd >= FSYNC_BYTES) {
-            target.force();
+            target.fsync();
             syncedEnd = end;
         }
         startedEnd += bytes;

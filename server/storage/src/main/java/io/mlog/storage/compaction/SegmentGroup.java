@@ -99,7 +99,7 @@ final class SegmentGroup implements AutoCloseable {
     long finish() throws IOException, UncleanableException, CompactionStoppedException {
         rewrite.finish();
         if (rewrite.isChanged() || old.size() > 1) {
-            written.force();
+            written.fsync();
             written.seal();
             swapped = log.replace(old, written);
             if (!swapped) {

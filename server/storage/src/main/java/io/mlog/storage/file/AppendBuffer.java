@@ -157,7 +157,7 @@ public final class AppendBuffer {
         }
         pages[slot(address)] = page;
         pageCount++;
-        if (isCrowded()) {
+        if (isNearlyFull()) {
             wakeUp.run();
         }
         return true;
@@ -265,7 +265,7 @@ public final class AppendBuffer {
     }
 
     /** Whether appends would soon be rejected unless files are written. */
-    public synchronized boolean isCrowded() {
+    public synchronized boolean isNearlyFull() {
         long capacity = (long) (lacksMemory ? pageCount : pages.length) << pageShift;
         return unwrittenBytes() > capacity / 4 * 3;
     }
@@ -274,7 +274,7 @@ public final class AppendBuffer {
      * Returns true if all appends are written. The next unwritten append then wakes the background
      * writer.
      */
-    public synchronized boolean rest() {
+    public synchronized boolean tryGoIdle() {
         writerIsAwake = !unwritten.isEmpty();
         return !writerIsAwake;
     }

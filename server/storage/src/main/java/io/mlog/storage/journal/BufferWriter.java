@@ -73,7 +73,7 @@ final class BufferWriter {
         if (memory.isShort() || (!appended && nowMs - lastAppendMs >= UNUSED_MS)) {
             buffer.shrink();
         }
-        resting = !appended && !failing && buffer.rest();
+        resting = !appended && !failing && buffer.tryGoIdle();
         if (resting) {
             return JournalCheckpointer.IDLE;
         }
@@ -91,7 +91,7 @@ final class BufferWriter {
     /** A failed write is repeated only in the next period. */
     private boolean isUrgent() {
         return !failing
-                && (buffer.isCrowded()
+                && (buffer.isNearlyFull()
                         || ((!hasSpace || memory.isShort()) && buffer.unwrittenFiles() > 0));
     }
 }

@@ -43,7 +43,7 @@ public final class JournalRound {
     }
 
     /** Whether another entry of any permitted size fits. True for a new round. */
-    public boolean hasRoom() {
+    public boolean hasSpace() {
         return buffer.remaining() >= maxEntryBytes;
     }
 
@@ -128,7 +128,7 @@ public final class JournalRound {
      *
      * @return false if that failed: the logs must fsync their segments
      */
-    public boolean force() {
+    public boolean fsync() {
         try {
             ring.force();
             // A journal that was abandoned meanwhile may have been removed without these entries.

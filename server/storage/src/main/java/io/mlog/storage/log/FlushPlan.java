@@ -61,7 +61,7 @@ final class FlushPlan {
     private static List<Dirty> dirtySegments(Segment[] list) {
         List<Dirty> dirty = new ArrayList<>(2);
         for (int i = list.length - 1; i >= 0; i--) {
-            int cuts = list[i].cuts();
+            int cuts = list[i].truncationCount();
             if (!list[i].isFlushed()) {
                 dirty.add(new Dirty(list[i], cuts));
             } else if (i < list.length - 1) {
@@ -102,7 +102,7 @@ final class FlushPlan {
             return; // Retention has dropped the segment meanwhile: its bytes need not be durable.
         }
         try {
-            segment.force();
+            segment.fsync();
         } finally {
             segment.release();
         }

@@ -118,7 +118,7 @@ final class JournalLink implements JournaledLog {
                 || log.health().offlineReason().isPresent()
                 || !flush.epochsAreSaved()
                 || active.baseOffset() != from.segmentBase()
-                || active.hasUnflushedCut()) {
+                || active.hasUnflushedTruncation()) {
             return null;
         }
         int bytes = end.position() - from.position();

@@ -76,7 +76,7 @@ final class LogAppender {
      * Appends a follower's batches in chunks that each fit into a segment. Each chunk is added to
      * the producer state before the next one is written.
      */
-    void appendCopied(ByteBuffer batches, long nowMs, boolean mayBuffer) {
+    void appendAsFollower(ByteBuffer batches, long nowMs, boolean mayBuffer) {
         log.health().check();
         CopiedBatches.check(batches, log.topicPartition(), log.endOffset(), log.epochs().latest());
         reserveDiskSpace(batches, nowMs);
@@ -154,7 +154,7 @@ final class LogAppender {
         log.writeBuffered();
         try {
             Segment next = Segment.create(log.store(), log.context().files(old.end().offset()));
-            flush.namesChanged();
+            flush.markDirectoryDirty();
             old.seal();
             log.segments().add(next);
         } catch (NoSpaceException e) {
@@ -207,7 +207,7 @@ final class LogAppender {
     private void undo(Segment active) {
         try {
             log.context().synced().withdraw(); // This truncation is not fsynced now.
-            DescriptorWait.run(active::cutToEnd);
+            DescriptorWait.run(active::truncateToEnd);
             log.written(active);
         } catch (IOException e) {
             throw log.health().fail("a write failed and could not be undone", e);

@@ -152,7 +152,7 @@ final class LogFlush {
      */
     void beforeDroppingFirstSegment() throws IOException {
         if (deferred != null && deferred.isListed() && entriesEndBefore.test(Long.MAX_VALUE)) {
-            log.segments().list()[0].force();
+            log.segments().list()[0].fsync();
             deferred.withdraw();
         }
     }
@@ -190,7 +190,7 @@ final class LogFlush {
      * Notes that a file of the log was created, renamed or deleted, so that the next flush fsyncs
      * the directory.
      */
-    void namesChanged() {
+    void markDirectoryDirty() {
         directoryDirty.set(true);
     }
 
@@ -337,10 +337,10 @@ final class LogFlush {
             plan.force(log.context());
             makeDeferredFilesDurable(plan.endOffset());
         } catch (MlogException e) {
-            namesChanged();
+            markDirectoryDirty();
             throw e;
         } catch (NoDescriptorException e) {
-            namesChanged(); // The flag was cleared for this plan, but the directory is not synced.
+            markDirectoryDirty(); // The flag was cleared for this plan, but the directory is not synced.
             throw e.retriable();
         } catch (IOException e) {
             throw log.health().fail("an fsync failed and cannot be retried", e);

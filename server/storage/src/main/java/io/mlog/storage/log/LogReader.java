@@ -49,18 +49,18 @@ final class LogReader {
                 continue;
             }
             RecordsSlice slice = null;
-            int truncationCount = segment.cuts();
+            int truncationCount = segment.truncationCount();
             try {
                 checkNoHole(list, i, offset);
                 slice = slice(segment, truncationCount, offset, maxBytes, limitOffset, atLeastOneBatch);
-                if (segment.cuts() == truncationCount) {
+                if (segment.truncationCount() == truncationCount) {
                     return slice == null ? RecordsSlice.EMPTY : slice;
                 }
                 // The boundaries are from before a truncation, so the read is repeated.
                 slice = null;
             } catch (CorruptBatchException e) {
                 if (log.isUnchanged(segment, truncationCount)) {
-                    segment.distrust();
+                    segment.clearVerified();
                     throw log.health().damaged(e.damage());
                 }
             } catch (IOException e) {
@@ -73,8 +73,8 @@ final class LogReader {
         }
     }
 
-    /** See {@link PartitionLog#isAtHand}. */
-    boolean isAtHand(long offset, int maxBytes) {
+    /** See {@link PartitionLog#canReadWithoutBlocking}. */
+    boolean canReadWithoutBlocking(long offset, int maxBytes) {
         Segment[] list = log.segments().list();
         int i = LogSegments.floor(list, offset);
         if (i < 0 || offset >= list[i].end().offset()) {
@@ -85,7 +85,7 @@ final class LogReader {
             return false;
         }
         try {
-            return segment.isAtHand(offset, maxBytes);
+            return segment.canReadWithoutBlocking(offset, maxBytes);
         } catch (IOException e) {
             return false; // The read itself reports the error.
         } finally {
@@ -115,7 +115,7 @@ final class LogReader {
         }
         BatchBoundary to = limit;
         if (limit.position() - from.position() > maxBytes) {
-            to = log.search().cut(segment, from, limit, maxBytes);
+            to = log.search().lastBoundaryWithin(segment, from, limit, maxBytes);
             if (to.position() == from.position()) {
                 if (!atLeastOneBatch) {
                     return null;
@@ -137,7 +137,7 @@ final class LogReader {
         SegmentSearch.Verified verified =
                 log.search().verify(segment, log.epochs(), from, to, _ -> {});
         segment.checked(from.position(), verified.end().position());
-        Damage corruption = verified.damage();
+        Damage corruption = verified.corruption();
         if (corruption != null && log.isUnchanged(segment, truncationCount)) {
             log.health().damaged(corruption);
         }
@@ -159,7 +159,7 @@ final class LogReader {
                             segment,
                             () ->
                                     log.search()
-                                            .firstStamped(
+                                            .findByTimestamp(
                                                     segment,
                                                     timestampMs,
                                                     from,
@@ -294,11 +294,11 @@ final class LogReader {
             return shortage.retriable();
         }
         if (e instanceof ClosedChannelException
-                || !log.isUnchanged(segment, segment.cuts())
+                || !log.isUnchanged(segment, segment.truncationCount())
                 || log.health().offlineReason().isPresent()) {
             LOGGER.warn("cannot read {}: {}", segment.path(), e.toString());
         } else {
-            segment.distrust();
+            segment.clearVerified();
             var _ =
                     log.health()
                             .damaged(

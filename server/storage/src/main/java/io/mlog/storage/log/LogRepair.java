@@ -173,7 +173,7 @@ public final class LogRepair {
 
     private SurveyedSegment survey(Segment segment, boolean reuse) throws IOException {
         log.health().check();
-        int cuts = segment.cuts();
+        int cuts = segment.truncationCount();
         BatchBoundary end = end(segment);
         for (SurveyedSegment known : reuse ? surveys : List.<SurveyedSegment>of()) {
             if (known.segment() == segment && known.cuts() == cuts && known.end().equals(end)) {

@@ -73,7 +73,7 @@ final class LogScrubber {
         BatchBoundary from = next == null ? segment.first() : next;
         BatchBoundary to = end;
         if (end.position() - from.position() > maxBytes) {
-            to = log.search().cut(segment, from, end, maxBytes);
+            to = log.search().lastBoundaryWithin(segment, from, end, maxBytes);
             if (to.position() == from.position()) {
                 to = log.search().afterFirst(segment, from, end);
             }
@@ -83,7 +83,7 @@ final class LogScrubber {
         index = entries;
         SegmentSearch.Verified verified =
                 log.search().verify(segment, log.epochs(), from, to, entries);
-        Damage damage = verified.damage();
+        Damage damage = verified.corruption();
         if (damage != null) {
             leaveDamaged(segment, damage);
         } else if (verified.end().position() == end.position()) {
@@ -142,8 +142,8 @@ final class LogScrubber {
             segmentBase = -1;
             segment = firstFrom(segmentBase);
         }
-        if (segment != null && (segment != begun || segment.cuts() != begunCuts)) {
-            begunCuts = segment.cuts();
+        if (segment != null && (segment != begun || segment.truncationCount() != begunCuts)) {
+            begunCuts = segment.truncationCount();
             begun = segment; // another segment, or the compacted form of it
             segmentBase = segment.baseOffset();
             next = null;
@@ -173,7 +173,7 @@ final class LogScrubber {
 
     private void leaveDamaged(Segment segment, Damage damage) {
         if (log.isUnchanged(segment, begunCuts)) {
-            segment.distrust();
+            segment.clearVerified();
             log.health().damaged(damage);
         }
         leave(segment);

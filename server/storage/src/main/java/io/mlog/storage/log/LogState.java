@@ -89,7 +89,7 @@ final class LogState {
     boolean isUnchanged(Segment segment, int truncationCount) {
         Segment[] list = segments.list();
         int at = LogSegments.floor(list, segment.baseOffset());
-        return at >= 0 && list[at] == segment && segment.cuts() == truncationCount;
+        return at >= 0 && list[at] == segment && segment.truncationCount() == truncationCount;
     }
 
     /** See {@link PartitionLog#redateBy}. */

@@ -135,7 +135,7 @@ final class LogTruncator {
             }
         }
         if (count > 0) {
-            flush.namesChanged();
+            flush.markDirectoryDirty();
         }
     }
 
@@ -158,7 +158,7 @@ final class LogTruncator {
             log.written(segment);
             makeCutDurable(segment, list.length > kept + 1);
             log.endAt(cut.offset());
-            flush.namesChanged();
+            flush.markDirectoryDirty();
         } catch (CorruptBatchException e) {
             throw log.health().damaged(e.damage());
         }
@@ -179,7 +179,7 @@ final class LogTruncator {
      * epoch would hide that.
      */
     private void makeCutDurable(Segment segment, boolean namesChanged) throws IOException {
-        segment.force();
+        segment.fsync();
         if (namesChanged) {
             log.store().syncDirectory(log.directory());
         }
@@ -210,7 +210,7 @@ final class LogTruncator {
             dropForRestart(list, 0, offset, epochs, keep);
             log.segments().replaceAll(first(log.context().files(offset)));
         }
-        log.segments().active().force();
+        log.segments().active().fsync();
         log.store().syncDirectory(log.directory());
     }
 
@@ -218,9 +218,9 @@ final class LogTruncator {
     private void reopen(Segment last) throws IOException {
         last.truncate(last.end(), last.maxTimestamp());
         log.written(last);
-        last.force();
+        last.fsync();
         log.endAt(last.end().offset());
-        flush.namesChanged();
+        flush.markDirectoryDirty();
     }
 
     /** Drops the segments from index {@code first}, or moves them to {@link KeptSegments}. */

@@ -159,13 +159,13 @@ public final class PartitionLog {
      * @param nowMs the time of the append, in ms since the epoch
      * @throws io.mlog.model.MlogException as {@link #append}
      */
-    public void appendCopied(ByteBuffer batches, long nowMs) {
-        appendCopied(batches, nowMs, false);
+    public void appendAsFollower(ByteBuffer batches, long nowMs) {
+        appendAsFollower(batches, nowMs, false);
     }
 
-    /** As {@link #appendCopied(ByteBuffer, long)}, and may buffer the batches like an append. */
-    public void appendCopied(ByteBuffer batches, long nowMs, boolean mayBuffer) {
-        appender.appendCopied(batches, nowMs, mayBuffer);
+    /** As {@link #appendAsFollower(ByteBuffer, long)}, and may buffer the batches like an append. */
+    public void appendAsFollower(ByteBuffer batches, long nowMs, boolean mayBuffer) {
+        appender.appendAsFollower(batches, nowMs, mayBuffer);
     }
 
     /**
@@ -561,8 +561,8 @@ public final class PartitionLog {
      * Estimates whether a {@link #read} at {@code offset} would neither wait for the disk nor
      * verify checksums. The estimate itself does neither.
      */
-    public boolean isAtHand(long offset, int maxBytes) {
-        return reader.isAtHand(offset, maxBytes);
+    public boolean canReadWithoutBlocking(long offset, int maxBytes) {
+        return reader.canReadWithoutBlocking(offset, maxBytes);
     }
 
     /**
@@ -622,24 +622,24 @@ public final class PartitionLog {
     /**
      * Whether corruption was found in the log and has not been removed since. The call is cheap.
      */
-    public boolean isDamaged() {
+    public boolean isCorrupt() {
         return log.health().isDamaged();
     }
 
     /** Notes corruption that was found other than by a read of this log. */
-    public void reportDamage(Damage corruption) {
+    public void reportCorruption(Damage corruption) {
         var _ = log.health().damaged(corruption);
     }
 
     /**
-     * A counter that increases whenever corruption is found that is not yet in {@link #damages}.
+     * A counter that increases whenever corruption is found that is not yet in {@link #corruptions}.
      */
-    public long damageReports() {
+    public long corruptionReportCount() {
         return log.health().reports();
     }
 
     /** The last 100 corruptions that this process has found. */
-    public List<Damage> damages() {
+    public List<Damage> corruptions() {
         return log.health().damages();
     }
 
@@ -898,7 +898,7 @@ public final class PartitionLog {
                 log.context().synced().finished();
                 new ProducerReplay(snapshots, log.context().buffers())
                         .run(log.segments().list(), logStartOffset(), producers)
-                        .ifPresent(this::reportDamage);
+                        .ifPresent(this::reportCorruption);
             });
         } catch (IOException e) {
             throw log.health().fail(description + " failed", e);

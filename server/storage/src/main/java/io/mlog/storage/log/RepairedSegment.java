@@ -74,7 +74,7 @@ final class RepairedSegment implements Copies.Sink, AutoCloseable {
             }
         }
         fillTo(old.getLast().end().offset(), filler);
-        target.force();
+        target.fsync();
         target.seal();
     }
 

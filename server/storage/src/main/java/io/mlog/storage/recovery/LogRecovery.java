@@ -76,11 +76,11 @@ public final class LogRecovery {
     }
 
     /**
-     * A recovered log. The changes that recovery made may not be durable until {@link #force}.
+     * A recovered log. The changes that recovery made may not be durable until {@link #fsync}.
      *
      * @param files the files in the log's directory before recovery changed anything
      * @param epochs the leader epochs of the log's batches
-     * @param unforced the segments to fsync before the log is used
+     * @param unsynced the segments to fsync before the log is used
      * @param savedEpochs the leader epochs in the epochs file; the same object as {@code epochs} if
      *     the file is up to date
      */
@@ -88,7 +88,7 @@ public final class LogRecovery {
             LogContext context,
             List<Path> files,
             List<Segment> segments,
-            List<Segment> unforced,
+            List<Segment> unsynced,
             LeaderEpochs epochs,
             LeaderEpochs savedEpochs,
             long logStartOffset,
@@ -96,8 +96,8 @@ public final class LogRecovery {
             RecoveryReport report) {
         /** Whether the log starts and ends exactly at this recovery point, and needed no repair. */
         public boolean isUnchangedSince(RecoveryPoint point) {
-            return unforced.size() == 1
-                    && unforced.getFirst() == segments.getLast()
+            return unsynced.size() == 1
+                    && unsynced.getFirst() == segments.getLast()
                     && segments.getLast().baseOffset() == point.durable().segmentBase()
                     && segments.getLast().end().position() == point.durable().position()
                     && logStartOffset == point.logStartOffset()
@@ -105,12 +105,12 @@ public final class LogRecovery {
                     && report.damages().isEmpty();
         }
 
-        public void force() throws IOException {
+        public void fsync() throws IOException {
             if (!report.clean()) {
                 context.store().syncDirectory(context.directory());
             }
-            for (Segment segment : unforced) {
-                segment.force();
+            for (Segment segment : unsynced) {
+                segment.fsync();
             }
         }
     }

@@ -113,7 +113,7 @@ public final class SegmentOpener {
     void startAt(long offset) throws IOException {
         Segment first = Segment.create(context.store(), context.files(offset));
         notes.segments.add(first);
-        first.force();
+        first.fsync();
         context.store().syncDirectory(context.directory());
     }
 

@@ -232,7 +232,7 @@ public final class Segment {
     }
 
     /** Removes bytes that a failed append left after the end. */
-    public void cutToEnd() throws IOException {
+    public void truncateToEnd() throws IOException {
         truncateFile(end.position());
     }
 
@@ -280,7 +280,7 @@ public final class Segment {
     }
 
     /** Makes writes and truncations durable. */
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         int before = truncationCount;
         file.force();
         durableTruncationCount = before;
@@ -290,7 +290,7 @@ public final class Segment {
      * The number of truncations. Read it before a flush, and pass it to {@link #flushed}
      * afterwards.
      */
-    public int cuts() {
+    public int truncationCount() {
         return truncationCount;
     }
 
@@ -309,12 +309,12 @@ public final class Segment {
     }
 
     /** Whether bytes that were truncated could come back after a power loss. */
-    public boolean hasUnflushedCut() {
+    public boolean hasUnflushedTruncation() {
         return durableTruncationCount != truncationCount;
     }
 
     public boolean isFlushed() {
-        return flushedPosition >= end.position() && !hasUnflushedCut();
+        return flushedPosition >= end.position() && !hasUnflushedTruncation();
     }
 
     /** The index, loaded or rebuilt when needed. */
@@ -327,7 +327,7 @@ public final class Segment {
      * Estimates whether a read that starts at the batch of {@code offset} would neither verify
      * checksums nor wait for the disk. The estimate itself does neither.
      */
-    public boolean isAtHand(long offset, int maxBytes) throws IOException {
+    public boolean canReadWithoutBlocking(long offset, int maxBytes) throws IOException {
         SegmentIndex current = index;
         BatchBoundary to = end;
         if (current == null && offset != baseOffset()) {
@@ -509,7 +509,7 @@ public final class Segment {
     }
 
     /** Forgets which bytes were verified, because corruption was found. */
-    public void distrust() {
+    public void clearVerified() {
         verified.forget();
     }
 

@@ -68,7 +68,7 @@ public final class SegmentSearch {
      * The last boundary that is at most {@code maxBytes} after {@code from}, and not after {@code
      * upperBound}. If an earlier batch is corrupt, the result may be the start of that batch.
      */
-    public BatchBoundary cut(Segment segment, BatchBoundary from, BatchBoundary upperBound, int maxBytes)
+    public BatchBoundary lastBoundaryWithin(Segment segment, BatchBoundary from, BatchBoundary upperBound, int maxBytes)
             throws IOException, CorruptBatchException {
         long limit = (long) from.position() + maxBytes;
         BatchBoundary near = segment.index().floorByPosition(limit, from);
@@ -125,7 +125,7 @@ public final class SegmentSearch {
      * The first batch that has a timestamp at or after {@code timestampMs}, and whose last offset
      * is at or after {@code fromOffset}.
      */
-    public @Nullable FoundBatch firstStamped(
+    public @Nullable FoundBatch findByTimestamp(
             Segment segment, long timestampMs, long fromOffset, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
         BatchBoundary first = segment.first();
@@ -232,9 +232,9 @@ public final class SegmentSearch {
      * The result of a verification.
      *
      * @param end the boundary after the last valid batch
-     * @param damage the corruption after that batch; null if the whole range is valid
+     * @param corruption the corruption after that batch; null if the whole range is valid
      */
-    public record Verified(BatchBoundary end, @Nullable Damage damage) {}
+    public record Verified(BatchBoundary end, @Nullable Damage corruption) {}
 
     /**
      * The checksum does not cover the leader epoch, so the epoch is compared with the log's leader

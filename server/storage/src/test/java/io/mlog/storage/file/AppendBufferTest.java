@@ -93,7 +93,7 @@ class AppendBufferTest {
         }
 
         assertThat(accepted).isEqualTo(4);
-        assertThat(buffer.isCrowded()).isTrue();
+        assertThat(buffer.isNearlyFull()).isTrue();
         file.writeBuffered();
         assertThat(store.readFirst(Path.of("/a"), 10))
                 .isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));

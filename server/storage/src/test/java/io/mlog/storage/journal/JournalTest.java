@@ -102,7 +102,7 @@ class JournalTest {
             Runnable ending = Objects.requireNonNull(log.addTo(round, () -> {}));
             journaled.disk.appendMany(1);
 
-            assertThat(round.write() && round.force()).isTrue();
+            assertThat(round.write() && round.fsync()).isTrue();
             assertThat(log.flushedOffset()).isZero();
             ending.run();
 

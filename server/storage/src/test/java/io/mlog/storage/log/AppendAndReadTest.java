@@ -280,16 +280,16 @@ class AppendAndReadTest {
     void whatThisProcessHasNeitherWrittenNorCheckedIsNotAtHandBeforeItWasRead() throws IOException {
         try (Disk disk = Disk.small()) {
             disk.appendMany(40);
-            assertThat(disk.log.isAtHand(0, 1)).isTrue();
-            assertThat(disk.log.isAtHand(39, 1 << 20)).isTrue();
-            assertThat(disk.log.isAtHand(40, 1)).as("there is nothing to wait for").isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(0, 1)).isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(39, 1 << 20)).isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(40, 1)).as("there is nothing to wait for").isTrue();
 
             disk.stopCleanlyAndReopen();
-            assertThat(disk.log.isAtHand(0, 1)).isFalse();
+            assertThat(disk.log.canReadWithoutBlocking(0, 1)).isFalse();
             disk.log.read(0, 1 << 20, 40, true).release();
 
-            assertThat(disk.log.isAtHand(0, 1 << 20)).isTrue();
-            assertThat(disk.log.isAtHand(20, 1)).as("another segment").isFalse();
+            assertThat(disk.log.canReadWithoutBlocking(0, 1 << 20)).isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(20, 1)).as("another segment").isFalse();
         }
     }
 
@@ -301,8 +301,8 @@ class AppendAndReadTest {
             disk.nowMs.addAndGet(60_000);
             disk.appendMany(1);
 
-            assertThat(disk.log.isAtHand(2, 1 << 20)).isTrue();
-            assertThat(disk.log.isAtHand(1, 1 << 20)).as("an old record").isFalse();
+            assertThat(disk.log.canReadWithoutBlocking(2, 1 << 20)).isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(1, 1 << 20)).as("an old record").isFalse();
         }
     }
 
@@ -311,13 +311,13 @@ class AppendAndReadTest {
         try (Disk disk = Disk.small()) {
             disk.appendMany(40);
             disk.store.evict(disk.segment(0));
-            assertThat(disk.log.isAtHand(0, 1)).isFalse();
+            assertThat(disk.log.canReadWithoutBlocking(0, 1)).isFalse();
 
             RecordsSlice slice = disk.log.read(0, 1 << 20, 40, true);
             slice.load();
             slice.release();
 
-            assertThat(disk.log.isAtHand(0, 1)).isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(0, 1)).isTrue();
         }
     }
 

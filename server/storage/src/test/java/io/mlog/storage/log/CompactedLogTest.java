@@ -165,7 +165,7 @@ class CompactedLogTest {
         for (int i = 0; i < 30; i++) {
             keyed.disk.log.scrub(200);
         }
-        assertThat(keyed.disk.log.damages()).isEmpty();
+        assertThat(keyed.disk.log.corruptions()).isEmpty();
     }
 
     @Test
@@ -205,7 +205,7 @@ class CompactedLogTest {
             ByteBuffer bytes = KeyedDisk.bytes(keyed.disk.log.read(end, 300, 100, true));
             CopiedRun run = CopiedRun.check(bytes, end, follower.latestEpoch(), 2);
             assertThat(run.problem()).isEmpty();
-            follower.appendCopied(bytes.limit(run.end()), keyed.disk.nowMs.get());
+            follower.appendAsFollower(bytes.limit(run.end()), keyed.disk.nowMs.get());
         }
     }
 

@@ -453,7 +453,7 @@ class CompactionTest {
                     assertThat(damage.file()).endsWith("/orders-0/00000000000000000000.log");
                     assertThat(damage.position()).isBetween(1L, 200L);
                 });
-        assertThat(keyed.disk.log.isDamaged()).isTrue();
+        assertThat(keyed.disk.log.isCorrupt()).isTrue();
         assertThat(keyed.dirtiness()).isEqualTo(CompactionBacklog.NONE);
         assertThat(keyed.plan()).isEmpty();
         assertThat(keyed.readFrom(30)).isEqualTo(keyed.written.subList(30, 40));
@@ -476,6 +476,6 @@ class CompactionTest {
         assertThat(keyed.compact().orElseThrow().end()).isEqualTo(End.UNCLEANABLE);
         assertThat(keyed.disk.log.uncleanable().orElseThrow().toString())
                 .contains("(offset 1): expected readable records, found record 1 of 2");
-        assertThat(keyed.disk.log.isDamaged()).isFalse();
+        assertThat(keyed.disk.log.isCorrupt()).isFalse();
     }
 }

@@ -57,7 +57,7 @@ class CopiedAppendTest {
         try (Disk leader = leaderWithEpochs();
                 Disk follower = Disk.small()) {
             ByteBuffer copied = bytesOf(leader, 0);
-            follower.log.appendCopied(copied, 0);
+            follower.log.appendAsFollower(copied, 0);
 
             assertThat(copied.hasRemaining()).isFalse();
             assertThat(follower.log.logEndOffset()).isEqualTo(60);
@@ -74,7 +74,7 @@ class CopiedAppendTest {
     void aCopyLargerThanASegmentIsRolledLikeAnyAppend() throws IOException {
         try (Disk leader = leaderWithEpochs();
                 Disk follower = Disk.small()) {
-            follower.log.appendCopied(bytesOf(leader, 0), 0);
+            follower.log.appendAsFollower(bytesOf(leader, 0), 0);
 
             assertThat(follower.log.segmentCount()).isGreaterThan(4);
             assertThat(follower.sizeOf(follower.segment(0)))
@@ -86,7 +86,7 @@ class CopiedAppendTest {
     void aFlushedCopySurvivesPowerLossWithItsEpochs() throws IOException {
         try (Disk leader = leaderWithEpochs();
                 Disk follower = Disk.small()) {
-            follower.log.appendCopied(bytesOf(leader, 0), 0);
+            follower.log.appendAsFollower(bytesOf(leader, 0), 0);
             assertThat(follower.log.flushedOffset()).isZero();
             follower.log.flush();
 
@@ -101,7 +101,7 @@ class CopiedAppendTest {
     void whatDoesNotContinueTheLogOrIsCutIsRefusedAsAWhole() throws IOException {
         try (Disk leader = leaderWithEpochs();
                 Disk follower = Disk.small()) {
-            follower.log.appendCopied(bytesOf(leader, 0), 0);
+            follower.log.appendAsFollower(bytesOf(leader, 0), 0);
             ByteBuffer again = bytesOf(leader, 59);
             assertRefused(follower, again.duplicate(), "offset 59");
 
@@ -122,7 +122,7 @@ class CopiedAppendTest {
     }
 
     private static void assertRefused(Disk disk, ByteBuffer batches, String why) {
-        assertThatThrownBy(() -> disk.log.appendCopied(batches, 0))
+        assertThatThrownBy(() -> disk.log.appendAsFollower(batches, 0))
                 .isInstanceOfSatisfying(
                         MlogException.class,
                         e -> {
@@ -142,7 +142,7 @@ class CopiedAppendTest {
             follower.producers = copied;
             follower.stopCleanlyAndReopen();
 
-            follower.log.appendCopied(bytesOf(leader, 0), 0);
+            follower.log.appendAsFollower(bytesOf(leader, 0), 0);
             assertThat(copied.seen).hasSize(30);
             follower.log.flush();
             follower.producers = new Sequences();
@@ -159,7 +159,7 @@ class CopiedAppendTest {
             Sequences copied = new Sequences();
             follower.producers = copied;
             follower.stopCleanlyAndReopen();
-            follower.log.appendCopied(bytesOf(leader, 0), 0);
+            follower.log.appendAsFollower(bytesOf(leader, 0), 0);
 
             follower.log.truncateTo(17);
 
@@ -238,18 +238,18 @@ class CopiedAppendTest {
     @Test
     void theLifeBeforePromisedItsHighWatermarkAndItsRecoveryPoint() throws IOException {
         try (Disk disk = Disk.small()) {
-            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isZero();
+            assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isZero();
             disk.appendMany(10);
             disk.log.flush();
             disk.appendMany(5);
             disk.directory.writeCheckpoints(java.util.Map.of(Disk.ORDERS, 4L));
             disk.crash(Crash.POWER);
-            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(10);
+            assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(10);
 
             disk.appendMany(5);
             disk.directory.writeCheckpoints(java.util.Map.of(Disk.ORDERS, 13L));
             disk.crash(Crash.POWER);
-            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(13);
+            assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(13);
         }
     }
 
@@ -263,7 +263,7 @@ class CopiedAppendTest {
             disk.log.truncateTo(4);
 
             disk.crash(Crash.POWER);
-            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(4);
+            assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(4);
         }
     }
 
@@ -277,7 +277,7 @@ class CopiedAppendTest {
             disk.directory.writeCheckpoints(java.util.Map.of(Disk.ORDERS, 10L));
 
             disk.crash(Crash.POWER);
-            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(4);
+            assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(4);
         }
     }
 

@@ -118,7 +118,7 @@ class CorruptionTest {
                     disk.log.scrub(size / 5);
                 }
 
-                assertThat(disk.log.damages()).as("byte %d", position).hasSize(1);
+                assertThat(disk.log.corruptions()).as("byte %d", position).hasSize(1);
                 assertDamagedAt(disk, position * RECORDS / size, "byte " + position);
             }
         }
@@ -139,7 +139,7 @@ class CorruptionTest {
                 }
                 assertThat(scrubbed).isEqualTo(all);
             }
-            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.corruptions()).isEmpty();
         }
     }
 
@@ -157,7 +157,7 @@ class CorruptionTest {
                 disk.nowMs.addAndGet(10_000);
 
                 assertDamagedAt(disk, position * RECORDS / size, "byte " + position);
-                assertThat(disk.log.isDamaged()).isTrue();
+                assertThat(disk.log.isCorrupt()).isTrue();
             }
         }
     }
@@ -174,7 +174,7 @@ class CorruptionTest {
                 assertThat(disk.readFrom(last)).isEqualTo(Disk.expected(last, last + 1));
             }
 
-            assertThat(disk.log.isDamaged()).isFalse();
+            assertThat(disk.log.isCorrupt()).isFalse();
             assertDamagedAt(disk, 0, "the first batch");
         }
     }
@@ -195,7 +195,7 @@ class CorruptionTest {
 
             disk.log.scrub(1 << 20);
 
-            assertThat(disk.log.isDamaged()).isTrue();
+            assertThat(disk.log.isCorrupt()).isTrue();
         }
     }
 
@@ -222,7 +222,7 @@ class CorruptionTest {
             }
 
             assertThat(truncated).isTrue();
-            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.corruptions()).isEmpty();
         }
     }
 
@@ -236,7 +236,7 @@ class CorruptionTest {
 
             assertThat(Batches.records(disk.log.read(0, 100_000, RECORDS, true)))
                     .isEqualTo(Disk.expected(0, 4));
-            assertThat(disk.log.damages()).hasSize(1);
+            assertThat(disk.log.corruptions()).hasSize(1);
             assertThat(Batches.records(disk.log.read(5, 100_000, RECORDS, true)))
                     .isEqualTo(Disk.expected(5, RECORDS));
         }
@@ -249,7 +249,7 @@ class CorruptionTest {
                 assertThat(disk.readRange(offset, Math.min(200, offset + 5)))
                         .isEqualTo(Disk.expected(offset, Math.min(200, offset + 5)));
             }
-            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.corruptions()).isEmpty();
         }
     }
 
@@ -259,7 +259,7 @@ class CorruptionTest {
             for (long offset = 199; offset > 0; offset -= 2) {
                 assertThat(disk.log.truncateTo(offset)).isEqualTo(offset);
             }
-            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.corruptions()).isEmpty();
         }
     }
 
@@ -289,7 +289,7 @@ class CorruptionTest {
                             MlogException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_ERROR));
 
-            assertThat(disk.log.isDamaged()).isTrue();
+            assertThat(disk.log.isCorrupt()).isTrue();
             disk.faults().failReads(path -> false);
 
             assertThat(disk.readRange(3, 5)).isEqualTo(Disk.expected(3, 5));

@@ -77,7 +77,7 @@ final class LostMarkerTest {
             zero(disk, 2);
 
             assertThat(repair(disk, ACCEPT).obstacle()).contains("any of 2 open transactions");
-            assertThat(disk.log.isDamaged()).isTrue();
+            assertThat(disk.log.isCorrupt()).isTrue();
         }
     }
 

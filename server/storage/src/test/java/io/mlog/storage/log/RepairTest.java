@@ -94,7 +94,7 @@ final class RepairTest {
             }
             disk.log.scrubAll(300, _ -> {});
             if (!ending.equals(".log")) {
-                assertThat(disk.log.isDamaged()).isFalse();
+                assertThat(disk.log.isCorrupt()).isFalse();
             }
 
             assertThat(repair(disk, REPORT, source(IN_SYNC, peer)).missing()).isEmpty();
@@ -180,7 +180,7 @@ final class RepairTest {
             disk.reopen();
             disk.crash(Crash.PROCESS);
 
-            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.corruptions()).isEmpty();
             assertThat(disk.log.logStartOffset()).isEqualTo(start);
         }
     }
@@ -204,7 +204,7 @@ final class RepairTest {
 
             disk.reopen();
 
-            assertThat(disk.log.isDamaged()).isFalse();
+            assertThat(disk.log.isCorrupt()).isFalse();
             assertThat(disk.readAll()).isEqualTo(Disk.expected(start, RECORDS));
         }
     }
@@ -252,7 +252,7 @@ final class RepairTest {
                     .containsExactly(new OffsetGap(12, 13));
             assertThat(repair(disk, REPORT, source(IN_SYNC, stale)).obstacle())
                     .contains("offset 12 on n2");
-            assertThat(disk.log.isDamaged()).isTrue();
+            assertThat(disk.log.isCorrupt()).isTrue();
         }
     }
 
@@ -420,7 +420,7 @@ final class RepairTest {
             RepairResult waiting = repair(disk, ACCEPT, UNREACHABLE);
             assertThat(waiting.unreachable()).containsExactly("n3 (no response)");
             assertThat(waiting.isLoss()).isFalse();
-            assertThat(disk.log.isDamaged()).isTrue();
+            assertThat(disk.log.isCorrupt()).isTrue();
 
             assertThat(repair(disk, FORCE, UNREACHABLE).accepted())
                     .containsExactly(new OffsetGap(3, 4));

@@ -115,11 +115,11 @@ final class Repairing {
 
     /** The log is intact for the broker, for {@code mlog verify}, and after a restart. */
     static void assertIntact(Disk disk) throws IOException {
-        assertThat(disk.log.damages()).isEmpty();
+        assertThat(disk.log.corruptions()).isEmpty();
         disk.stopCleanly();
         assertThat(Heard.checking(disk).findings).isEmpty();
         disk.reopen();
         disk.log.scrubAll(300, _ -> {});
-        assertThat(disk.log.damages()).isEmpty();
+        assertThat(disk.log.corruptions()).isEmpty();
     }
 }

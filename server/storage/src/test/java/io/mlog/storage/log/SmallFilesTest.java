@@ -76,7 +76,7 @@ class SmallFilesTest {
             assertThat(disk.store.readFirst(file, 1000)).isEqualTo(intact);
             disk.appendMany(RECORDS);
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 2 * RECORDS));
-            assertThat(disk.log.damages()).isEmpty();
+            assertThat(disk.log.corruptions()).isEmpty();
         }
     }
 

@@ -32,7 +32,7 @@ record Returned(PartitionLog log) {
                                 ProducerState.NONE));
         assertThat(opened).isInstanceOf(OpenedLog.Ready.class);
         PartitionLog log = ((OpenedLog.Ready) opened).log();
-        assertThat(log.damages()).isEmpty();
+        assertThat(log.corruptions()).isEmpty();
         return new Returned(log);
     }
 

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread at a time. Owns the slices from {@link #fillAndSend} until the reply is
  * delivered.
  */
-final class FetchAnswer {
+final class FetchResponseBuilder {
     /** kafka-python 2.0 uses version 4, and fails on batches without any record. */
     private static final int FIRST_WITH_LONE_GAPS = 5;
 
@@ -78,7 +78,7 @@ final class FetchAnswer {
     /** The last authorized topic, cached because the partitions of a topic are usually adjacent. */
     private @Nullable String lastAuthorizedTopic;
 
-    FetchAnswer(
+    FetchResponseBuilder(
             FetchPlan.Served plan,
             TopicService topics,
             PreferredReadReplica readReplicas,
@@ -99,7 +99,7 @@ final class FetchAnswer {
         allowsFollower = PreferredReadReplica.tellsRack(request);
         List<PartitionFetch> toRead = new ArrayList<>();
         switch (plan) {
-            case FetchPlan.Whole whole ->
+            case FetchPlan.Sessionless whole ->
                     whole.requests()
                             .forEach(requested -> admit(requested, request.rackId(), image, toRead));
             case FetchPlan.InSession inSession ->
@@ -252,7 +252,7 @@ final class FetchAnswer {
      */
     private boolean populateResponse() {
         return switch (plan) {
-            case FetchPlan.Whole whole -> {
+            case FetchPlan.Sessionless whole -> {
                 for (int i = 0; i < entries.size(); i++) {
                     addToResponse(whole.requests().get(i), entries.get(i));
                 }
@@ -369,7 +369,7 @@ final class FetchAnswer {
                 .setRecords(records(result.records()));
         if (!result.aborted().isEmpty()) {
             entry.setAbortedTransactions(
-                    result.aborted().stream().map(FetchAnswer::aborted).toList());
+                    result.aborted().stream().map(FetchResponseBuilder::aborted).toList());
         }
         if (result.divergence().isPresent()) {
             entry.divergingEpoch()

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * it is rejected or waits for the record service, so that the response has the request's order.
  * Used by one thread at a time. Holds no reference to the request frame.
  */
-final class ProduceAnswer {
+final class ProduceResponseBuilder {
     private static final int FIRST_WITH_TOPIC_IDS = 13;
     private static final int FIRST_WITH_LEADERS = 10;
     private static final int FIRST_WITH_ABORTABLE = 11;
@@ -56,7 +56,7 @@ final class ProduceAnswer {
     /** The first error, which is reported by closing the connection if acks is 0. */
     private @Nullable String firstError;
 
-    ProduceAnswer(short acks, TopicService topics, BrokerAddresses addresses, Call call) {
+    ProduceResponseBuilder(short acks, TopicService topics, BrokerAddresses addresses, Call call) {
         this.acks = acks;
         this.topics = topics;
         this.addresses = addresses;
@@ -161,7 +161,7 @@ final class ProduceAnswer {
         if (acks != 0) {
             call.reply(response);
         } else if (firstError == null) {
-            call.nothing();
+            call.completeWithoutResponse();
         } else {
             call.close(
                     "closing the connection to report a failed produce request with acks=0: "
@@ -216,7 +216,7 @@ final class ProduceAnswer {
                             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                             "partition " + partition.index() + " is negative"));
         }
-        return BatchRules.broken(partition, call.version());
+        return BatchRules.validate(partition, call.version());
     }
 
     private Optional<String> name(TopicProduceData topic) {
