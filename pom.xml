@@ -18,7 +18,7 @@
     <developer><name>the mlog authors</name></developer>
   </developers>
 
-  <!-- One module per kind of obligation: a module's pom proves what it cannot do. See docs/internals/architecture.md. -->
+  <!-- A module's dependencies limit what it can do. See docs/internals/architecture.md. -->
   <modules>
     <module>api/model</module>
     <module>tools/codegen</module>
@@ -28,7 +28,6 @@
     <module>server/metrics</module>
     <module>server/services</module>
     <module>server/partitions</module>
-    <module>server/tiering</module>
     <module>server/s3</module>
     <module>server/groups</module>
     <module>api/protocol</module>
@@ -40,10 +39,13 @@
     <module>server/rpc</module>
     <module>server/cluster</module>
     <module>api/client</module>
+    <module>tools/frontend</module>
     <module>tools/console</module>
     <module>tools/rest</module>
     <module>server/config</module>
     <module>server/features</module>
+    <module>server/transactions</module>
+    <module>server/tiering</module>
     <module>server/links</module>
     <module>server/broker</module>
     <module>tools/cli</module>
@@ -275,6 +277,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-rest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-codegen</artifactId><version>${project.version}</version></dependency>
@@ -288,6 +291,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-fixtures</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-features</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-transactions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-links</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cli</artifactId><version>${project.version}</version></dependency>

@@ -10,7 +10,7 @@
   <artifactId>mlog-bom</artifactId>
   <packaging>pom</packaging>
   <name>mlog bom</name>
-  <description>The versions of mlog's artifacts that belong together, and of nothing else</description>
+  <description>The versions of mlog's published libraries</description>
   <properties>
     <mlog.internal>false</mlog.internal>
   </properties>

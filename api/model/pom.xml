@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-model</artifactId>
   <name>mlog model</name>
-  <description>The glossary as types; depends on nothing</description>
+  <description>Basic types: topics, offsets, error codes and the causes of findings</description>
   <properties>
     <mlog.internal>false</mlog.internal>
     <!-- Applications use this module on Java 17. -->

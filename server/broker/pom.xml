@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-broker</artifactId>
   <name>mlog broker</name>
-  <description>The ports, security, replica fetchers and cluster membership, and the wiring of the other modules</description>
+  <description>The listeners, security, replica fetchers and cluster membership, and the wiring of the other modules</description>
   <properties>
     <!-- All later modules wait for this one, so its tests use both CPUs. -->
     <forkCount>2</forkCount>
@@ -78,6 +78,14 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-links</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-tiering</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-transactions</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-core</artifactId>
   <name>mlog core</name>
-  <description>The deciding machines: no I/O, threads, clocks or randomness</description>
+  <description>Decision logic without I/O, threads, clocks or randomness</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-features</artifactId>
   <name>mlog features</name>
-  <description>What a feature gets from the broker, and the features that are built on it</description>
+  <description>What a feature gets from the broker; the balancer, the history, undeletion, and the start of groups and the schema registry</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -38,10 +38,6 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-partitions</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-tiering</artifactId>
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>

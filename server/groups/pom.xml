@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-groups</artifactId>
   <name>mlog groups</name>
-  <description>Consumer groups: Apache Kafka's group coordinator behind a boundary of bytes</description>
+  <description>Groups and committed offsets, on Apache Kafka's group coordinator</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

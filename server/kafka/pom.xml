@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-kafka</artifactId>
   <name>mlog kafka</name>
-  <description>The Kafka edge: the only room that sees org.apache.kafka</description>
+  <description>The handlers of the Kafka protocol, built on Kafka's message classes</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-services</artifactId>
   <name>mlog services</name>
-  <description>What the edges ask of a broker: interfaces and values, no sockets and no Kafka</description>
+  <description>The interfaces and values through which handlers and features use a broker, with its executors and its memory budget</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-storage</artifactId>
   <name>mlog storage</name>
-  <description>The log on disk: the only room that opens files</description>
+  <description>The data directory with its logs and journal, and the interface and formats of the remote store</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

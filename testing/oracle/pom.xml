@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-oracle</artifactId>
   <name>mlog oracle</name>
-  <description>Tests only: our coordinator of transactions beside Apache Kafka's</description>
+  <description>Tests that compare mlog's transaction coordinator with Apache Kafka's</description>
   <properties>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>

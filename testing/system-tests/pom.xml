@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-system-tests</artifactId>
   <name>mlog system-tests</name>
-  <description>Real processes, real clients, kill -9, full disks; the rules between the rooms</description>
+  <description>Tests with real processes, clients and faults, and the rules for imports between modules</description>
   <properties>
     <test.timeoutSeconds>4500</test.timeoutSeconds>
     <!-- These tests wait for much of their time. A fork-join pool would start another class whenever one waits. -->

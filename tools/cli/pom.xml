@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-cli</artifactId>
   <name>mlog cli</name>
-  <description>The commands: server, producer, consumer, topic, dump, verify</description>
+  <description>The mlog commands, including the one that starts a broker</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -62,6 +62,10 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-frontend</artifactId>
     </dependency>
     <dependency>
       <groupId>org.snakeyaml</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-console</artifactId>
   <name>mlog console</name>
-  <description>The pages for browsers, and the answers that they ask for</description>
+  <description>The web console: its pages, and the HTTP routes that they call</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -26,6 +26,10 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-frontend</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -30,6 +30,11 @@
     <dependency>
       <groupId>io.mlog</groupId>
       <artifactId>mlog-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-frontend</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -11,7 +11,7 @@ import io.mlog.config.NamedListener;
 import io.mlog.config.Settings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.cluster.AdvertisedAddresses;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -162,7 +162,7 @@ final class BrokerPorts {
                 : 0;
     }
 
-    /** See {@link io.mlog.services.BrokerService#advertisedAddress}. */
+    /** See {@link io.mlog.services.cluster.BrokerService#advertisedAddress}. */
     Optional<HostPort> advertised(String listener) {
         return Optional.ofNullable(advertised.get(listener));
     }

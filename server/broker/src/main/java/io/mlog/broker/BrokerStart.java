@@ -21,10 +21,10 @@ import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.UpgradeHold;
-import io.mlog.broker.net.FileDescriptors;
-import io.mlog.broker.net.NetworkBrokerClient;
-import io.mlog.broker.net.PeerSecurity;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.peer.NetworkBrokerClient;
+import io.mlog.broker.net.peer.PeerSecurity;
+import io.mlog.broker.net.sockets.FileDescriptors;
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.broker.replica.Replication;
 import io.mlog.broker.security.MisspelledPrincipals;
 import io.mlog.broker.security.ProviderFindings;
@@ -60,8 +60,6 @@ import io.mlog.features.groups.ConsumerGroups;
 import io.mlog.features.history.History;
 import io.mlog.features.schemas.LazyRegistry;
 import io.mlog.features.shares.ShareGroups;
-import io.mlog.features.tiering.BrokerTiering;
-import io.mlog.features.transactions.BrokerTransactions;
 import io.mlog.features.undelete.Undeletions;
 import io.mlog.inspection.NodeFindings;
 import io.mlog.links.feature.Links;
@@ -85,17 +83,19 @@ import io.mlog.partitions.flush.JournalFlusher;
 import io.mlog.rpc.RepairService;
 import io.mlog.services.Feature;
 import io.mlog.services.Feature.Phase;
-import io.mlog.services.KeptFiles;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.RegisteredBudgets;
-import io.mlog.services.ScheduledTimer;
-import io.mlog.services.SecurityReport;
 import io.mlog.services.Services;
-import io.mlog.services.Workers;
-import io.mlog.services.Workers.OnFailure;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.RegisteredBudgets;
+import io.mlog.services.runtime.ScheduledTimer;
+import io.mlog.services.runtime.Workers;
+import io.mlog.services.runtime.Workers.OnFailure;
+import io.mlog.services.security.SecurityReport;
+import io.mlog.services.topics.KeptFiles;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
+import io.mlog.tiering.feature.BrokerTiering;
+import io.mlog.transactions.BrokerTransactions;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -113,7 +113,8 @@ import java.util.function.Supplier;
  * Starts the parts of a broker behind its port, step by step. They are closed in reverse order,
  * when a step fails and when the broker stops. One use, one thread; blocks.
  *
- * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery}, {@link #afterRecovery}, {@link #beforeRequests} or {@link #afterServices}.
+ * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery}, {@link #afterRecovery},
+ * {@link #beforeRequests} or {@link #afterServices}.
  */
 final class BrokerStart {
     /** Time between two checks of followers by their leaders. */
@@ -294,7 +295,7 @@ final class BrokerStart {
                         member.registration(), reconciler, previews, producerIds, reserve);
         metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
         afterServices(features, broker, services);
-return new RunningBroker(
+        return new RunningBroker(
                 closing,
                 config.network(),
                 services,
@@ -311,7 +312,8 @@ return new RunningBroker(
 
     /** The features that partitions need, or that must see the metadata before logs are opened. */
     private void beforeRecovery(
-            Features features, FeatureContext broker, Member member, ProducerIds producerIds) {
+            Features features, FeatureContext broker, Member member, ProducerIds producerIds)
+            throws IOException {
         StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
         features.add(broker.clock());
         // The first readings should arrive before this broker leads and dates records.
@@ -334,7 +336,12 @@ return new RunningBroker(
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
-    private static void afterRecovery(Features features, FeatureContext broker, Member member, Reconciler reconciler, RetentionHolds holds) {
+    private static void afterRecovery(
+            Features features,
+            FeatureContext broker,
+            Member member,
+            Reconciler reconciler,
+            RetentionHolds holds) {
         KeptLogs deleted = features.add(new KeptLogs(broker, reconciler));
         features.add(new RescuedFiles(broker, deleted, holds));
         ConsumerGroups groups = features.service(ConsumerGroups.class);

@@ -1,11 +1,11 @@
 package io.mlog.broker;
 
 import io.mlog.broker.http.HttpSite;
-import io.mlog.broker.net.PeerSecurity;
+import io.mlog.broker.net.peer.PeerSecurity;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
-import io.mlog.services.Pages;
+import io.mlog.services.cluster.AdvertisedAddresses;
+import io.mlog.services.http.Pages;
 import java.net.InetAddress;
 
 /**

@@ -2,9 +2,9 @@ package io.mlog.broker;
 
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
-import io.mlog.services.Health;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.cluster.Health;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleSupplier;

@@ -1,9 +1,9 @@
 package io.mlog.broker;
 
 import io.mlog.broker.net.ConnectionLimits;
-import io.mlog.broker.net.FileDescriptors;
+import io.mlog.broker.net.sockets.FileDescriptors;
 import io.mlog.config.NetworkConfig;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 
 /** Computes the listener's bounds from the configuration. */
 final class NetworkLimits {

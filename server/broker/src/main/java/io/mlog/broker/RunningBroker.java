@@ -15,11 +15,11 @@ import io.mlog.rpc.LinkService;
 import io.mlog.rpc.RepairService;
 import io.mlog.rpc.RpcLimits;
 import io.mlog.rpc.UndeleteService;
-import io.mlog.services.HttpRoutes;
-import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
-import io.mlog.services.Timer;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.http.HttpRoutes;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.runtime.Timer;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.InstantSource;
@@ -75,7 +75,7 @@ record RunningBroker(
             }
 
             @Override
-            public void refuse(
+            public void reject(
                     ByteBuffer beginning,
                     String why,
                     KafkaConnection connection,

@@ -3,7 +3,7 @@ package io.mlog.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.config.BrokerConfig;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

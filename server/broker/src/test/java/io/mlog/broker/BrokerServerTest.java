@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.broker.disk.StorageLostException;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.LibrariesInMemory;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;

@@ -3,7 +3,7 @@ package io.mlog.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.life.ClusterInMemory;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;

@@ -2,8 +2,8 @@ package io.mlog.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

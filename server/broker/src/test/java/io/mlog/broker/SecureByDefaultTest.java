@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.life.ClusterInMemory;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
 import io.mlog.model.TopicId;

@@ -1,7 +1,7 @@
 package io.mlog.config;
 
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.cluster.AdvertisedAddresses;
 
 /**
  * A port on which a running broker serves clients.

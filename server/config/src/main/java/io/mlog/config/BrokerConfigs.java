@@ -7,7 +7,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.ConfigEntry;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

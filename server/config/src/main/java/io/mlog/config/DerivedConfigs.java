@@ -1,6 +1,6 @@
 package io.mlog.config;
 
-import io.mlog.services.ConfigEntry;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.mlog.config;
 
 import io.mlog.core.metadata.image.TopicConfigs;
-import io.mlog.services.ConfigEntry;
 import io.mlog.services.text.Unit;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

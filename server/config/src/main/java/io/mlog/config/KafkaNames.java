@@ -3,7 +3,7 @@ package io.mlog.config;
 import io.mlog.config.ConfigFile.Entry;
 import io.mlog.config.KafkaBrokerConfigs.Known;
 import io.mlog.core.metadata.image.ClusterDefaults;
-import io.mlog.services.ConfigEntry;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

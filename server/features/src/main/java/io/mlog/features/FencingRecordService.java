@@ -5,16 +5,16 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.LogSummary;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.PartitionStatus;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.RecordService;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.LogSummary;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.PartitionStatus;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.records.WaitingFetch;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,8 @@ public final class FencingRecordService implements RecordService {
         new TreeMap<>(waiting)
                 .values()
                 .forEach(request ->
-                        fenceReason(request.partitions).ifPresent(message -> request.reject(message)));
+                        fenceReason(request.partitions)
+                                .ifPresent(message -> request.reject(message)));
     }
 
     /** Accepts writes again, unless another cause remains. */
@@ -107,7 +108,8 @@ public final class FencingRecordService implements RecordService {
     public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
         Consumer<List<PartitionProduced>> callback =
                 command.acks() == Acks.ALL ? waitingFor(command, done) : done;
-        Optional<String> rejection = fences.isEmpty() ? Optional.empty() : fenceReason(partitions(command));
+        Optional<String> rejection =
+                fences.isEmpty() ? Optional.empty() : fenceReason(partitions(command));
         if (rejection.isEmpty()) {
             records.produce(command, callback);
         } else {
@@ -116,8 +118,10 @@ public final class FencingRecordService implements RecordService {
     }
 
     /** Registers the request before the fences are checked, so that a later fence finds it. */
-    private WaitingProduce waitingFor(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
-        WaitingProduce request = new WaitingProduce(requests.incrementAndGet(), partitions(command), done);
+    private WaitingProduce waitingFor(
+            ProduceCommand command, Consumer<List<PartitionProduced>> done) {
+        WaitingProduce request =
+                new WaitingProduce(requests.incrementAndGet(), partitions(command), done);
         waiting.put(request.number, request);
         return request;
     }
@@ -128,9 +132,11 @@ public final class FencingRecordService implements RecordService {
                 .toList();
     }
 
-    private static List<PartitionProduced> errorResults(List<TopicPartition> partitions, String reason) {
+    private static List<PartitionProduced> errorResults(
+            List<TopicPartition> partitions, String reason) {
         return partitions.stream()
-                .map(partition -> PartitionProduced.refused(partition, ErrorCode.NOT_LEADER, reason))
+                .map(partition ->
+                        PartitionProduced.refused(partition, ErrorCode.NOT_LEADER, reason))
                 .toList();
     }
 

@@ -3,8 +3,8 @@ package io.mlog.features;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.NewTopic;
-import io.mlog.services.TopicService;
+import io.mlog.services.topics.NewTopic;
+import io.mlog.services.topics.TopicService;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

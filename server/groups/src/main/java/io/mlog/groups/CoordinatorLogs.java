@@ -1,6 +1,6 @@
 package io.mlog.groups;
 
-import io.mlog.services.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,16 +1,16 @@
 package io.mlog.groups;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.CommittedOffset;
-import io.mlog.services.GroupCaller;
-import io.mlog.services.GroupCommit;
-import io.mlog.services.GroupDescription;
-import io.mlog.services.GroupEvent;
-import io.mlog.services.GroupHeartbeat;
-import io.mlog.services.GroupListing;
-import io.mlog.services.GroupMembership;
-import io.mlog.services.GroupRequest;
-import io.mlog.services.MarkerCommand;
+import io.mlog.services.groups.CommittedOffset;
+import io.mlog.services.groups.GroupCaller;
+import io.mlog.services.groups.GroupCommit;
+import io.mlog.services.groups.GroupDescription;
+import io.mlog.services.groups.GroupEvent;
+import io.mlog.services.groups.GroupHeartbeat;
+import io.mlog.services.groups.GroupListing;
+import io.mlog.services.groups.GroupMembership;
+import io.mlog.services.groups.GroupRequest;
+import io.mlog.services.transactions.MarkerCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ public interface GroupCoordination extends AutoCloseable {
     /** The same for a share group. */
     CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat);
 
-    /** See {@link io.mlog.services.GroupService#shareOffsets}. */
+    /** See {@link io.mlog.services.groups.GroupService#shareOffsets}. */
     CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group);
 
     /** Sets start offsets of a share group without members, and creates the group if necessary. */

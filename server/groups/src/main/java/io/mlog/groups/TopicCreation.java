@@ -1,7 +1,7 @@
 package io.mlog.groups;
 
-import io.mlog.services.GroupCaller;
-import io.mlog.services.NewTopic;
+import io.mlog.services.groups.GroupCaller;
+import io.mlog.services.topics.NewTopic;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates the topics that Kafka Streams applications keep for themselves. */

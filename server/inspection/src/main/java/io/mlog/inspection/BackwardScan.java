@@ -6,9 +6,9 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Search;
 import io.mlog.records.LogRecord;
-import io.mlog.services.CommittedReader;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionStatus;
+import io.mlog.services.records.CommittedReader;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionStatus;
 import java.util.Iterator;
 import java.util.OptionalLong;
 

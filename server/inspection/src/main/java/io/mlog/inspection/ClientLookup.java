@@ -1,8 +1,8 @@
 package io.mlog.inspection;
 
 import io.mlog.protocol.ListClients;
-import io.mlog.services.Caller;
-import io.mlog.services.ClientReport;
+import io.mlog.services.security.Caller;
+import io.mlog.services.security.ClientReport;
 
 /** Builds the response to ListClients. */
 final class ClientLookup {

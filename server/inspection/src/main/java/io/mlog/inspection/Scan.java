@@ -1,7 +1,7 @@
 package io.mlog.inspection;
 
 import io.mlog.protocol.Search;
-import io.mlog.services.CommittedReader;
+import io.mlog.services.records.CommittedReader;
 
 /** The search of one span of a partition, in one direction. One thread; blocks. */
 sealed interface Scan permits BackwardScan, ForwardScan {

@@ -5,7 +5,7 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.BrokerService;
+import io.mlog.services.cluster.BrokerService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

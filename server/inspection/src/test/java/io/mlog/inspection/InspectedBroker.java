@@ -14,20 +14,21 @@ import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.ConfigEntry;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.PartitionStatus;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.RecordService;
-import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.PartitionStatus;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.schemas.SchemaService;
+import io.mlog.services.topics.ConfigEntry;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
 
     @Override
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
-        FetchCommand.PartitionFetch wanted = command.partitions().getFirst();
+        PartitionFetch wanted = command.partitions().getFirst();
         PartitionFetched found =
                 log(wanted.partition())
                         .read(wanted.offset(), wanted.maxBytes(), command.isolation());

@@ -11,7 +11,7 @@ import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.Search;
 import io.mlog.records.Codec;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

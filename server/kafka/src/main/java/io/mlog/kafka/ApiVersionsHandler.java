@@ -4,7 +4,7 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.BrokerService;
+import io.mlog.services.cluster.BrokerService;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;

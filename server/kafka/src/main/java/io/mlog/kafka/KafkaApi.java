@@ -51,19 +51,19 @@ import io.mlog.kafka.transactions.WriteTxnMarkersHandler;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
-import io.mlog.services.BrokerService;
-import io.mlog.services.ConfigService;
-import io.mlog.services.GroupApi;
-import io.mlog.services.GroupService;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.PlacementService;
-import io.mlog.services.RecordService;
-import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
-import io.mlog.services.Timer;
-import io.mlog.services.TopicService;
-import io.mlog.services.TransactionService;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.cluster.BrokerService;
+import io.mlog.services.cluster.PlacementService;
+import io.mlog.services.groups.GroupApi;
+import io.mlog.services.groups.GroupService;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.security.SecurityService;
+import io.mlog.services.topics.ConfigService;
+import io.mlog.services.topics.TopicService;
+import io.mlog.services.transactions.TransactionService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -324,7 +324,8 @@ public final class KafkaApi {
      * which must not be throttled.
      */
     private void dispatchMeasured(ApiHandler<?> handler, ByteBuffer request, Call call) {
-        if (call.connection().throttle().isActive() && !isPreAuthentication(handler.versions().key())) {
+        if (call.connection().throttle().isActive()
+                && !isPreAuthentication(handler.versions().key())) {
             call.beginWork();
         }
         dispatch(handler, request, call);

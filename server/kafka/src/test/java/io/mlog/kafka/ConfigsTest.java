@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.kafka.admin.ConfigResource;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.ConfigChange;
+import io.mlog.services.topics.ConfigChange;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.AlterConfigsRequestData;

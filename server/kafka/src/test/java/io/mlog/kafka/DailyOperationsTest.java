@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.PartitionStatus;
+import io.mlog.services.records.PartitionStatus;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;

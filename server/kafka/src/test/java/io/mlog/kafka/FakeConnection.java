@@ -3,9 +3,9 @@ package io.mlog.kafka;
 import io.mlog.fixtures.FakeSecurity;
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
-import io.mlog.services.Login;
-import io.mlog.services.Throttle;
+import io.mlog.services.cluster.AdvertisedAddresses;
+import io.mlog.services.runtime.Throttle;
+import io.mlog.services.security.Login;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -6,7 +6,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -147,8 +147,7 @@ final class FetchSessionTest {
 
         assertThat(kafka.records.fetches.getLast().partitions())
                 .containsExactly(
-                        new FetchCommand.PartitionFetch(
-                                new TopicPartition("orders", 0), orders.id(), 40, 7, 9));
+                        new PartitionFetch(new TopicPartition("orders", 0), orders.id(), 40, 7, 9));
     }
 
     @Test

@@ -9,8 +9,9 @@ import io.mlog.kafka.api.ReplyPart;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.Gaps;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.FetchCommand.Gaps;
+import io.mlog.services.records.PartitionFetch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class FetchTest {
         assertThat(command.minBytes()).isEqualTo(10);
         assertThat(command.maxBytes()).isEqualTo(KafkaLimits.DEFAULTS.maxFetchBytes());
         assertThat(command.partitions())
-                .containsExactly(FetchCommand.PartitionFetch.ofConsumer(ORDERS, 5, 0, 3));
+                .containsExactly(PartitionFetch.ofConsumer(ORDERS, 5, 0, 3));
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.RequestBeginning;
 import io.mlog.scale.Scale;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Random;

@@ -3,7 +3,7 @@ package io.mlog.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.OffsetWanted;
+import io.mlog.services.records.OffsetWanted;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ListOffsetsRequestData;

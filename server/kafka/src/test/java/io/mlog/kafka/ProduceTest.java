@@ -11,7 +11,7 @@ import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.Acknowledgement;
+import io.mlog.services.shares.Acknowledgement;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

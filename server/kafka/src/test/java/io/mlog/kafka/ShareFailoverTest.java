@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.FakeBroker;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.AcquiredRecords;
+import io.mlog.services.shares.AcquiredRecords;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;

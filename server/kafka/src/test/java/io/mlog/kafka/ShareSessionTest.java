@@ -16,7 +16,7 @@ import io.mlog.fixtures.FakeCaller;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.shares.ShareFetchCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

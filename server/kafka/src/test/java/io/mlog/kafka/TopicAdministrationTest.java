@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.NewTopic;
+import io.mlog.services.topics.NewTopic;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

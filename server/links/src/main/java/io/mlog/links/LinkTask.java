@@ -1,7 +1,7 @@
 package io.mlog.links;
 
 import io.mlog.core.metadata.image.Link;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 
 /** Work that the controller repeats for each link. Different links may run at the same time. */
 public interface LinkTask {

@@ -1,6 +1,6 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Enlistment;
+import io.mlog.services.transactions.Enlistment;
 import java.util.concurrent.CompletableFuture;
 
 /** Brings a leader's question to the coordinator of the transaction. Any thread; never blocks. */

@@ -1,16 +1,16 @@
 package io.mlog.partitions;
 
 import io.mlog.partitions.flush.WakeUps;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.FetchMarks;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.Timer;
-import io.mlog.services.UserParts;
-import io.mlog.services.WaitingFetch;
-import io.mlog.services.WatchedPartition;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.UserParts;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.FetchMarks;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.records.WatchedPartition;
+import io.mlog.services.runtime.Timer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

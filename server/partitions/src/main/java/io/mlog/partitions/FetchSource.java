@@ -2,9 +2,9 @@ package io.mlog.partitions;
 
 import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.IdleFetch;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.mlog.partitions;
 
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.FetchMarks;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.WatchedPartition;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.FetchMarks;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.WatchedPartition;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +179,8 @@ final class FetchedPart implements RemoteWait {
                 && wanted.offset() >= partition.log().logStartOffset()
                 && partition
                         .log()
-                        .canReadWithoutBlocking(wanted.offset(), Math.min(command.maxBytes(), wanted.maxBytes()));
+                        .canReadWithoutBlocking(
+                                wanted.offset(), Math.min(command.maxBytes(), wanted.maxBytes()));
     }
 
     boolean lacksTransactions() {

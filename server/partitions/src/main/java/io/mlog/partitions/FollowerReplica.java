@@ -1,5 +1,4 @@
 package io.mlog.partitions;
-import io.mlog.services.Retry;
 
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FollowerRules;
@@ -8,6 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.records.CopiedRun;
+import io.mlog.services.runtime.Retry;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -253,10 +253,12 @@ final class FollowerReplica implements Role {
         // Two kinds of truncation stay on the fetcher's thread. One appends the response's records,
         // which are valid only during this call. The other removes nothing, and only the fetcher's
         // own backoff keeps it from being repeated immediately.
-        if (truncation != null && truncation.rest() == null && truncation.offset() < replica.log().logEndOffset()) {
+        if (truncation != null
+                && truncation.rest() == null
+                && truncation.offset() < replica.log().logEndOffset()) {
             restarting = true;
-            replica.defer(
-                    () -> replica.context().followers().truncate(() -> restart(Optional.of(truncation))));
+            replica.defer(() ->
+                    replica.context().followers().truncate(() -> restart(Optional.of(truncation))));
             return null;
         }
         if (truncation != null) {

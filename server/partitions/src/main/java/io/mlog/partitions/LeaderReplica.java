@@ -17,8 +17,8 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchStamp;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -510,7 +510,8 @@ final class LeaderReplica implements Role {
                         replica.log().logStartOffset(),
                         logEndOffset);
         if (comparison instanceof LogComparison.Agrees) {
-            IsrMember follower = new IsrMember(replicaIdentity.brokerId(), replicaIdentity.bootEpoch());
+            IsrMember follower =
+                    new IsrMember(replicaIdentity.brokerId(), replicaIdentity.bootEpoch());
             leadership.reportedLogStart(
                     follower, mayStartLower(fetch, logEndOffset) ? 0 : fetch.logStartOffset());
             leadership.fetched(follower, fetch.fetchOffset(), logEndOffset, replica.nowMs());

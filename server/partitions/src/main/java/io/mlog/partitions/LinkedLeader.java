@@ -12,7 +12,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.records.MarkerBatch;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import io.mlog.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -20,26 +20,26 @@ import io.mlog.records.Codec;
 import io.mlog.records.Recompression;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.Room;
-import io.mlog.services.Caller;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.LogSummary;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.PartitionStatus;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.ProduceCommand.PartitionBatches;
-import io.mlog.services.RecordService;
-import io.mlog.services.RegistryAccess;
-import io.mlog.services.RegistryWrites;
-import io.mlog.services.Timer;
-import io.mlog.services.UserParts;
-import io.mlog.services.ValueValidation;
-import io.mlog.services.WaitingFetch;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.UserParts;
+import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.LogSummary;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.PartitionStatus;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.ProduceCommand.PartitionBatches;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.records.ValueValidation;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.schemas.RegistryWrites;
+import io.mlog.services.security.Caller;
+import io.mlog.services.topics.RegistryAccess;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -256,7 +256,11 @@ public final class LocalRecords implements RecordService {
                     name,
                     part.batches(),
                     copy ->
-                            authorizer.authorize(withoutBatches.caller(), copy, partition.log()::logEndOffset)
+                            authorizer
+                                    .authorize(
+                                            withoutBatches.caller(),
+                                            copy,
+                                            partition.log()::logEndOffset)
                                     .thenAccept(endOffset::set),
                     next);
         }
@@ -276,7 +280,8 @@ public final class LocalRecords implements RecordService {
                 RecordsCheck.produced(part.batches(), limits, keyed, nowMs, workMemory);
         OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
         return laterMs.isPresent()
-                ? RecordsCheck.produced(part.batches(), limits, keyed, laterMs.getAsLong(), workMemory)
+                ? RecordsCheck.produced(
+                        part.batches(), limits, keyed, laterMs.getAsLong(), workMemory)
                 : bad;
     }
 
@@ -404,7 +409,13 @@ public final class LocalRecords implements RecordService {
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
         FetchOperation operation =
                 new FetchOperation(
-                        partitions, memory, fetchReserve, timer, this::runOnScanThread, command, done);
+                        partitions,
+                        memory,
+                        fetchReserve,
+                        timer,
+                        this::runOnScanThread,
+                        command,
+                        done);
         operation.start();
         return operation;
     }

@@ -3,7 +3,7 @@ package io.mlog.partitions;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,11 +2,11 @@ package io.mlog.partitions;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.Isolation;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -12,8 +12,8 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.Prefetchable;
-import io.mlog.services.LogSummary;
-import io.mlog.services.PartitionStatus;
+import io.mlog.services.records.LogSummary;
+import io.mlog.services.records.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
@@ -330,7 +330,8 @@ public final class Partition implements FetchTarget, Prefetchable {
         replica.slowDisks(disks);
         tickRequest().run();
         if (replica.role() instanceof LeaderReplica leader) {
-            leader.resignation(disks).ifPresent(proposal -> proposals.propose(name(), topicId(), proposal));
+            leader.resignation(disks)
+                    .ifPresent(proposal -> proposals.propose(name(), topicId(), proposal));
         }
     }
 

@@ -4,7 +4,7 @@ import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.partitions.flush.Flusher;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.time.InstantSource;
 
 /**

@@ -1,11 +1,11 @@
 package io.mlog.partitions;
-import io.mlog.services.Retry;
 
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
 import io.mlog.partitions.flush.JournaledFlush;
+import io.mlog.services.runtime.Retry;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;

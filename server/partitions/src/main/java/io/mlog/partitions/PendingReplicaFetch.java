@@ -4,10 +4,10 @@ import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaFetched.Found;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaFetched.Found;
+import io.mlog.services.replication.ReplicaIdentity;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +111,10 @@ final class PendingReplicaFetch implements AdvanceListener {
         return Found.of(
                 id(),
                 hosted.readForReplica(
-                        request, maxRecords, Math.min(maxBytes, request.maxBytes()), atLeastOneBatch));
+                        request,
+                        maxRecords,
+                        Math.min(maxBytes, request.maxBytes()),
+                        atLeastOneBatch));
     }
 
     /** Whether the leader's log starts after the offset that the follower has reported. */

@@ -2,7 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.PartitionProduced;
+import io.mlog.services.records.PartitionProduced;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

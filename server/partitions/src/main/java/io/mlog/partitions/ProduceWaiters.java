@@ -2,7 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.core.replication.WaitingProduces;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -92,7 +92,8 @@ final class ProducerAdmission {
         if (undeletion != null) {
             sequenceOutcome = undeletion.review(replica, lateStarts, batch, at, sequenceOutcome);
         }
-        AppendOutcome known = outcome(SharedProducerIds.review(replica, batch, at, sequenceOutcome));
+        AppendOutcome known =
+                outcome(SharedProducerIds.review(replica, batch, at, sequenceOutcome));
         if (known != null) {
             return known;
         }

@@ -6,7 +6,7 @@ import io.mlog.core.replication.LinkView;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import io.mlog.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.mlog.partitions;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Refusals;
+import io.mlog.services.records.Refusals;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.records.Room;
-import io.mlog.services.OffsetFound;
+import io.mlog.services.records.OffsetFound;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.io.IOException;

@@ -11,13 +11,13 @@ import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicId;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.RecordsSlice;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionWatchers;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionWatchers;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaIdentity;
 import io.mlog.storage.log.StableReader;
 import java.util.List;
 import java.util.Objects;
@@ -150,20 +150,22 @@ final class ReplicaReader implements FetchSource {
         }
     }
 
-    private @Nullable PartitionFetched validateFetch(PartitionFetch request, boolean allowFollower) {
+    private @Nullable PartitionFetched validateFetch(
+            PartitionFetch request, boolean allowFollower) {
         ReplicaState.Stopped why = replica.stopped();
         if (why != null) {
             return rejected(why.error(), why.message());
         }
         Role role = replica.role();
-        if (!request.topicId().equals(TopicId.ZERO) && !request.topicId().equals(replica.topicId())) {
+        if (!request.topicId().equals(TopicId.ZERO)
+                && !request.topicId().equals(replica.topicId())) {
             return rejected(
                     ErrorCode.UNKNOWN_TOPIC_ID,
                     "the topic ID of %s on this broker is %s, not %s"
                             .formatted(replica.name(), replica.topicId(), request.topicId()));
         }
         int epoch = request.currentLeaderEpoch();
-        if (epoch != FetchCommand.NO_EPOCH && epoch != role.leaderEpoch()) {
+        if (epoch != PartitionFetch.NO_EPOCH && epoch != role.leaderEpoch()) {
             return otherEpoch(role, epoch);
         }
         boolean leads = role instanceof LeaderReplica;
@@ -295,7 +297,9 @@ final class ReplicaReader implements FetchSource {
                     "the high watermark of %s is not known yet in leader epoch %d: the ISR has not replicated all records of the previous leader; retry"
                             .formatted(replica.name(), replica.role().leaderEpoch()));
         }
-        return isolation == Isolation.READ_COMMITTED ? Math.min(highWatermark, replica.stableEnd()) : highWatermark;
+        return isolation == Isolation.READ_COMMITTED
+                ? Math.min(highWatermark, replica.stableEnd())
+                : highWatermark;
     }
 
     /**
@@ -311,7 +315,9 @@ final class ReplicaReader implements FetchSource {
             int now = replica.role().leaderEpoch();
             PartitionFetched rejection =
                     wrongLeadership(
-                            currentLeaderEpoch == FetchCommand.NO_EPOCH ? now : currentLeaderEpoch);
+                            currentLeaderEpoch == PartitionFetch.NO_EPOCH
+                                    ? now
+                                    : currentLeaderEpoch);
             if (rejection != null) {
                 throw new MlogException(
                         rejection.error(), Objects.requireNonNullElse(rejection.message(), ""));
@@ -330,7 +336,8 @@ final class ReplicaReader implements FetchSource {
     // ---- followers
 
     @Override
-    public @Nullable PartitionFetched acknowledge(ReplicaIdentity follower, ReplicaFetchPartition request) {
+    public @Nullable PartitionFetched acknowledge(
+            ReplicaIdentity follower, ReplicaFetchPartition request) {
         PartitionFetched rejection;
         replica.lock();
         try {

@@ -4,13 +4,13 @@ import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.flush.WakeUps;
-import io.mlog.services.ReplicaFetchCommand;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaFetched;
-import io.mlog.services.ReplicaFetched.Found;
-import io.mlog.services.ReplicaIdentity;
-import io.mlog.services.Timer;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.replication.ReplicaFetchCommand;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaFetched;
+import io.mlog.services.replication.ReplicaFetched.Found;
+import io.mlog.services.replication.ReplicaIdentity;
+import io.mlog.services.runtime.Timer;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A pending fetch waits until records, a divergence or an error complete it. Requests get their
  * responses oldest first, with the results of all fetches that are ready. A higher high watermark
- * without records is sent with the next response, or after a period of {@value #HIGH_WATERMARK_DELAY_MS} ms without
- * any response. That takes at most two periods, and no acknowledgement waits for it.
+ * without records is sent with the next response, or after a period of {@value
+ * #HIGH_WATERMARK_DELAY_MS} ms without any response. That takes at most two periods, and no
+ * acknowledgement waits for it.
  *
  * <p>A higher log start offset also completes a pending fetch, because the follower confirms that
  * offset with its next fetch (R13). This needs two entries in the response: followers ignore the
@@ -334,7 +335,8 @@ final class ReplicaSession {
      *     if the fetch now waits; null if the partition changed meanwhile, so that the fetch must
      *     be read again for the next response
      */
-    private @Nullable Found readOrWatch(PendingReplicaFetch fetch, int maxBytes, boolean atLeastOneBatch) {
+    private @Nullable Found readOrWatch(
+            PendingReplicaFetch fetch, int maxBytes, boolean atLeastOneBatch) {
         for (int attempts = 0; attempts < MAX_READ_ATTEMPTS; attempts++) {
             Found result = fetch.read(context.maxRecords(), maxBytes, atLeastOneBatch);
             if (result.endsAsk() || fetch.startsEarlierThan(result)) {

@@ -12,7 +12,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.WakeUps;
-import io.mlog.services.PartitionWatchers;
+import io.mlog.services.records.PartitionWatchers;
 import io.mlog.storage.log.PartitionLog;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.PartitionStatus;
+import io.mlog.services.records.PartitionStatus;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.WaitingFetch;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.memory.MemoryFileStore;
@@ -56,7 +56,7 @@ class ColdReadTest {
 
     @Test
     void manyPartitionsAreReadByTheCallerOnlyIfTheirRecordsAreRecent() {
-        var tail = PartitionFetch.ofConsumer(FIRST, 1, 1000, FetchCommand.NO_EPOCH);
+        var tail = PartitionFetch.ofConsumer(FIRST, 1, 1000, PartitionFetch.NO_EPOCH);
         var wide = FetchCommand.ofConsumer(0, 1, 1 << 20, Collections.nCopies(200, tail));
         broker.records.fetch(wide, broker.fetched::add);
         assertThat(broker.elsewhere).isEmpty();
@@ -103,8 +103,8 @@ class ColdReadTest {
         disk.evict(newest);
         List<PartitionFetch> both =
                 List.of(
-                        PartitionFetch.ofConsumer(FIRST, 0, 1000, FetchCommand.NO_EPOCH),
-                        PartitionFetch.ofConsumer(SECOND, 1, 1000, FetchCommand.NO_EPOCH));
+                        PartitionFetch.ofConsumer(FIRST, 0, 1000, PartitionFetch.NO_EPOCH),
+                        PartitionFetch.ofConsumer(SECOND, 1, 1000, PartitionFetch.NO_EPOCH));
 
         broker.records.fetch(FetchCommand.ofConsumer(0, 1, 1 << 20, both), broker.fetched::add);
         broker.elsewhere.removeFirst().run();

@@ -9,7 +9,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
-import io.mlog.services.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -81,11 +81,11 @@ class EpochEndsTest {
         assertRefused(first, 3, ErrorCode.FENCED_LEADER_EPOCH);
         assertRefused(first, 5, ErrorCode.UNKNOWN_LEADER_EPOCH);
         assertRefused(second, 4, ErrorCode.NOT_LEADER);
-        assertRefused(second, FetchCommand.NO_EPOCH, ErrorCode.NOT_LEADER);
+        assertRefused(second, PartitionFetch.NO_EPOCH, ErrorCode.NOT_LEADER);
     }
 
     private static OffsetAndEpoch end(Node leader, int epoch) {
-        return leader.records.endOfEpoch(Node.ORDERS, FetchCommand.NO_EPOCH, epoch);
+        return leader.records.endOfEpoch(Node.ORDERS, PartitionFetch.NO_EPOCH, epoch);
     }
 
     private static void assertRefused(Node node, int believed, ErrorCode code) {

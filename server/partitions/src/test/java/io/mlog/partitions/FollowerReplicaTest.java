@@ -8,7 +8,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.PartitionFetched;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import io.mlog.storage.segment.LogConfig;
 import java.nio.ByteBuffer;

@@ -7,11 +7,11 @@ import io.mlog.model.Acks;
 import io.mlog.model.Principals;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.Gaps;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.FetchCommand.Gaps;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -47,7 +47,7 @@ class GapSkippingTest {
 
     private void fetch(Isolation isolation, Gaps gaps, long offset, int maxBytes) {
         PartitionFetch wanted =
-                PartitionFetch.ofConsumer(Node.ORDERS, offset, maxBytes, FetchCommand.NO_EPOCH);
+                PartitionFetch.ofConsumer(Node.ORDERS, offset, maxBytes, PartitionFetch.NO_EPOCH);
         leader.records.fetch(
                 new FetchCommand(
                         isolation,

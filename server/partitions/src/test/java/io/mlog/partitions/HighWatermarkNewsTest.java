@@ -2,8 +2,8 @@ package io.mlog.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaFetched.Found;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaFetched.Found;
 import org.junit.jupiter.api.Test;
 
 /** How a follower hears of high watermarks. */

@@ -6,7 +6,7 @@ import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.PartitionProduced;
+import io.mlog.services.records.PartitionProduced;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

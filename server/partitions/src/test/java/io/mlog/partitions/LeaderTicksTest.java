@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.IdleFetch;
 import io.mlog.core.replication.IsrMember;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.replication.ReplicaIdentity;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;

@@ -12,7 +12,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.PartitionFetched;
 import io.mlog.storage.memory.MemoryFileStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -10,14 +10,15 @@ import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.WaitingFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -200,8 +201,8 @@ class LocalRecordsTest {
                         1,
                         1 << 20,
                         List.of(
-                                FetchCommand.PartitionFetch.ofConsumer(FIRST, 0, 1 << 20, -1),
-                                FetchCommand.PartitionFetch.ofConsumer(SECOND, 0, 1 << 20, -1))),
+                                PartitionFetch.ofConsumer(FIRST, 0, 1 << 20, -1),
+                                PartitionFetch.ofConsumer(SECOND, 0, 1 << 20, -1))),
                 broker.fetched::add);
         broker.produce(Acks.LEADER, SECOND, "a");
         broker.flush(SECOND);
@@ -219,9 +220,7 @@ class LocalRecordsTest {
                         10_000,
                         1,
                         1 << 20,
-                        Collections.nCopies(
-                                100,
-                                FetchCommand.PartitionFetch.ofConsumer(FIRST, 0, 1 << 20, -1)));
+                        Collections.nCopies(100, PartitionFetch.ofConsumer(FIRST, 0, 1 << 20, -1)));
         WaitingFetch waiting = broker.records.fetch(wide, broker.fetched::add);
         long others = broker.memory.shareBytes(kind) - broker.memory.usedBytes(kind);
         broker.memory.add(kind, others);
@@ -274,10 +273,7 @@ class LocalRecordsTest {
         for (int epoch : new int[] {2, 4}) {
             broker.records.fetch(
                     FetchCommand.ofConsumer(
-                            0,
-                            1,
-                            100,
-                            List.of(FetchCommand.PartitionFetch.ofConsumer(FIRST, 0, 100, epoch))),
+                            0, 1, 100, List.of(PartitionFetch.ofConsumer(FIRST, 0, 100, epoch))),
                     broker.fetched::add);
         }
         assertThat(broker.fetched.get(0).getFirst().error())
@@ -341,9 +337,7 @@ class LocalRecordsTest {
                                 1,
                                 1 << 20,
                                 Collections.nCopies(
-                                        100,
-                                        FetchCommand.PartitionFetch.ofConsumer(
-                                                FIRST, 0, 1 << 20, -1)),
+                                        100, PartitionFetch.ofConsumer(FIRST, 0, 1 << 20, -1)),
                                 FetchCommand.Gaps.AS_STORED,
                                 principal);
         while (broker.fetched.isEmpty()) {

@@ -22,14 +22,15 @@ import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.records.Room;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaIdentity;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.LogToOpen;
 import io.mlog.storage.OpenedLog;
@@ -296,8 +297,8 @@ final class Node implements AutoCloseable {
                         1,
                         1 << 20,
                         List.of(
-                                FetchCommand.PartitionFetch.ofConsumer(
-                                        ORDERS, offset, 1 << 20, FetchCommand.NO_EPOCH))),
+                                PartitionFetch.ofConsumer(
+                                        ORDERS, offset, 1 << 20, PartitionFetch.NO_EPOCH))),
                 fetched::addAll);
     }
 

@@ -10,7 +10,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.PartitionProduced;
+import io.mlog.services.records.PartitionProduced;
 import io.mlog.storage.segment.LogConfig;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

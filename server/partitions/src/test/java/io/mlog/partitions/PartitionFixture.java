@@ -15,13 +15,14 @@ import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.Caller;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.security.Caller;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.RealFileStore;
@@ -163,8 +164,8 @@ final class PartitionFixture implements AutoCloseable {
                         minBytes,
                         1 << 20,
                         List.of(
-                                FetchCommand.PartitionFetch.ofConsumer(
-                                        name, offset, 1 << 20, FetchCommand.NO_EPOCH))),
+                                PartitionFetch.ofConsumer(
+                                        name, offset, 1 << 20, PartitionFetch.NO_EPOCH))),
                 fetched::add);
     }
 

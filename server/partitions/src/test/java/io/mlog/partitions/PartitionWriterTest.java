@@ -7,7 +7,7 @@ import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.CoordinatorLog.Registration;
+import io.mlog.services.coordinator.CoordinatorLog.Registration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Refusals;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.Refusals;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,8 +49,8 @@ class RefusalCountersTest {
         leader.partition
                 .reader()
                 .read(
-                        FetchCommand.PartitionFetch.ofConsumer(
-                                leader.partition.name(), 7, 100, FetchCommand.NO_EPOCH),
+                        PartitionFetch.ofConsumer(
+                                leader.partition.name(), 7, 100, PartitionFetch.NO_EPOCH),
                         FetchCommand.ofConsumer(0, 0, 100, List.of()),
                         100,
                         true,

@@ -8,7 +8,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.OffsetWanted;
+import io.mlog.services.records.OffsetWanted;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

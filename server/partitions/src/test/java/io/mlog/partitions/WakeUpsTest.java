@@ -12,8 +12,9 @@ import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
 import io.mlog.partitions.flush.Flusher;
 import io.mlog.partitions.flush.WakeUps;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.ProduceCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,10 +54,10 @@ class WakeUpsTest {
                             1,
                             1 << 20,
                             List.of(
-                                    FetchCommand.PartitionFetch.ofConsumer(
-                                            FIRST, 0, 1 << 20, FetchCommand.NO_EPOCH),
-                                    FetchCommand.PartitionFetch.ofConsumer(
-                                            SECOND, 0, 1 << 20, FetchCommand.NO_EPOCH))),
+                                    PartitionFetch.ofConsumer(
+                                            FIRST, 0, 1 << 20, PartitionFetch.NO_EPOCH),
+                                    PartitionFetch.ofConsumer(
+                                            SECOND, 0, 1 << 20, PartitionFetch.NO_EPOCH))),
                     broker.fetched::add);
 
             broker.records.produce(

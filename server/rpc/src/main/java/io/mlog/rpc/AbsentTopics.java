@@ -1,7 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.services.TopicService;
+import io.mlog.services.topics.TopicService;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;

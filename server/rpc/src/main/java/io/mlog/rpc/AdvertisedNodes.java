@@ -7,8 +7,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ErrorResponse;
-import io.mlog.services.AdvertisedAddresses;
-import io.mlog.services.BrokerService;
+import io.mlog.services.cluster.AdvertisedAddresses;
+import io.mlog.services.cluster.BrokerService;
 import java.util.List;
 import java.util.Optional;
 

@@ -9,16 +9,16 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AwaitRecords;
 import io.mlog.protocol.PartitionOffset;
-import io.mlog.services.Caller;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.FetchMarks;
-import io.mlog.services.Isolation;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.PartitionFetched;
 import io.mlog.services.Services;
-import io.mlog.services.WatchedPartition;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.FetchMarks;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.WatchedPartition;
+import io.mlog.services.security.Caller;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,7 +103,7 @@ final class AwaitSession {
     private void add(PartitionOffset position, MetadataImage image) {
         TopicPartition name = position.topicPartition();
         TopicId id = image.topic(name.topic()).map(TopicImage::id).orElse(TopicId.ZERO);
-        var wanted = new PartitionFetch(name, id, position.offset(), 1, FetchCommand.NO_EPOCH);
+        var wanted = new PartitionFetch(name, id, position.offset(), 1, PartitionFetch.NO_EPOCH);
         Awaited partition = partitions.get(name);
         if (partition == null) {
             take(heapBytes(name));

@@ -3,8 +3,8 @@ package io.mlog.rpc;
 import io.mlog.protocol.BackUpCluster;
 import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.SyncUploads;
-import io.mlog.services.BackupService;
 import io.mlog.services.Services;
+import io.mlog.services.remote.BackupService;
 
 /** BackUpCluster, DescribeBackup and SyncUploads. */
 record BackupHandler(Services services) {

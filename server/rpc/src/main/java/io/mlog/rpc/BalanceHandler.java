@@ -6,8 +6,8 @@ import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.ReportSlowDisk;
 import io.mlog.protocol.StartBalance;
-import io.mlog.services.Caller;
 import io.mlog.services.Services;
+import io.mlog.services.security.Caller;
 
 /** DescribeBalance, StartBalance, DescribeDisk and ReportSlowDisk. */
 record BalanceHandler(Services services, Inspections inspections) {

@@ -8,9 +8,9 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
-import io.mlog.services.ConfigChange;
-import io.mlog.services.ConfigEntry;
 import io.mlog.services.Services;
+import io.mlog.services.topics.ConfigChange;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.List;
 import java.util.Optional;
 

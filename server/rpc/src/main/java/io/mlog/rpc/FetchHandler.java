@@ -10,15 +10,16 @@ import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.records.BatchIterator;
-import io.mlog.services.ErrorMessage;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
 import io.mlog.services.Services;
-import io.mlog.services.WaitingFetch;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.records.ErrorMessage;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.WaitingFetch;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -204,11 +205,11 @@ final class FetchHandler {
                         1,
                         Math.min(reading.sliceBytes(), limits.maxFetchBytes()),
                         List.of(
-                                FetchCommand.PartitionFetch.ofConsumer(
+                                PartitionFetch.ofConsumer(
                                         reading.source.partition,
                                         reading.wanted.offset(),
                                         Math.min(reading.sliceBytes(), limits.maxFetchBytes()),
-                                        FetchCommand.NO_EPOCH)));
+                                        PartitionFetch.NO_EPOCH)));
         WaitingFetch waiting =
                 services.records()
                         .fetch(

@@ -9,13 +9,13 @@ import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.GroupHeartbeat;
 import io.mlog.protocol.ListGroups;
-import io.mlog.services.Caller;
-import io.mlog.services.CommittedOffset;
-import io.mlog.services.GroupDescription;
-import io.mlog.services.GroupEvent;
-import io.mlog.services.GroupListing;
-import io.mlog.services.GroupMembership;
 import io.mlog.services.Services;
+import io.mlog.services.groups.CommittedOffset;
+import io.mlog.services.groups.GroupDescription;
+import io.mlog.services.groups.GroupEvent;
+import io.mlog.services.groups.GroupListing;
+import io.mlog.services.groups.GroupMembership;
+import io.mlog.services.security.Caller;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class GroupHandler {
                 request.group(),
                 services.groups()
                         .heartbeat(
-                                new io.mlog.services.GroupHeartbeat(
+                                new io.mlog.services.groups.GroupHeartbeat(
                                         request.group(),
                                         request.memberId(),
                                         request.memberEpoch(),

@@ -3,7 +3,7 @@ package io.mlog.rpc;
 import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.ListGroupLags;
 import io.mlog.protocol.PartitionOffset;
-import io.mlog.services.HistoryService;
+import io.mlog.services.cluster.HistoryService;
 
 /** DescribeHistory and ListGroupLags. */
 record HistoryHandler(HistoryService history) {

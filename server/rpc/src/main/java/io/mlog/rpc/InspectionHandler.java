@@ -12,7 +12,7 @@ import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;

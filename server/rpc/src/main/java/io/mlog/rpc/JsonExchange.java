@@ -1,10 +1,10 @@
 package io.mlog.rpc;
 
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
-import io.mlog.services.ClientActivity;
-import io.mlog.services.Login;
-import io.mlog.services.Throttle;
+import io.mlog.services.cluster.AdvertisedAddresses;
+import io.mlog.services.runtime.Throttle;
+import io.mlog.services.security.ClientActivity;
+import io.mlog.services.security.Login;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

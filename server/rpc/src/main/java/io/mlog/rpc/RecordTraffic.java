@@ -8,7 +8,7 @@ import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.ShareFetch;
-import io.mlog.services.ClientActivity;
+import io.mlog.services.security.ClientActivity;
 import org.jspecify.annotations.Nullable;
 
 /**

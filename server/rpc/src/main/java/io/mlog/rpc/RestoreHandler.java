@@ -6,9 +6,9 @@ import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.CountServed;
 import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
-import io.mlog.services.Caller;
-import io.mlog.services.RestoreService;
 import io.mlog.services.Services;
+import io.mlog.services.remote.RestoreService;
+import io.mlog.services.security.Caller;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 

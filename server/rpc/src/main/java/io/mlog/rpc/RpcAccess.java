@@ -125,9 +125,9 @@ import io.mlog.protocol.SyncUploads;
 import io.mlog.protocol.UndeleteTopic;
 import io.mlog.protocol.UnfenceTopics;
 import io.mlog.protocol.VerifyLink;
-import io.mlog.services.Caller;
-import io.mlog.services.ConfigService;
-import io.mlog.services.Login;
+import io.mlog.services.security.Caller;
+import io.mlog.services.security.Login;
+import io.mlog.services.topics.ConfigService;
 import java.util.List;
 import java.util.Optional;
 

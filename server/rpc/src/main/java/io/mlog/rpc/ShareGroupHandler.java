@@ -3,9 +3,9 @@ package io.mlog.rpc;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.ShareGroupHeartbeat;
-import io.mlog.services.Caller;
-import io.mlog.services.GroupHeartbeat;
 import io.mlog.services.Services;
+import io.mlog.services.groups.GroupHeartbeat;
+import io.mlog.services.security.Caller;
 import java.util.Map;
 import java.util.Optional;
 

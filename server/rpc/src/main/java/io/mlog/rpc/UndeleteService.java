@@ -6,7 +6,7 @@ import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.UndeleteTopic;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**

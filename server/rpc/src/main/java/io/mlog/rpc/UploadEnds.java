@@ -2,7 +2,7 @@ package io.mlog.rpc;
 
 import io.mlog.model.TopicIdPartition;
 import io.mlog.protocol.SyncUploads;
-import io.mlog.services.BackupService;
+import io.mlog.services.remote.BackupService;
 import java.util.List;
 
 /** Converts the offsets in {@link SyncUploads}, for its handler and its sender. */

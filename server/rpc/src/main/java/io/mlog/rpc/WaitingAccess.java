@@ -9,8 +9,8 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.ShareFetch;
-import io.mlog.services.Caller;
-import io.mlog.services.Login;
+import io.mlog.services.security.Caller;
+import io.mlog.services.security.Login;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request for records again if access has changed since it arrived. Any thread. */

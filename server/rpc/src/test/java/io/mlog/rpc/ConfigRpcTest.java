@@ -8,7 +8,7 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.RpcResponse;
-import io.mlog.services.ConfigEntry;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.protocol.RpcRequest;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.mlog.rpc;
 
 import io.mlog.fixtures.FakeSecurity;
 import io.mlog.model.HostPort;
-import io.mlog.services.Login;
-import io.mlog.services.Throttle;
+import io.mlog.services.runtime.Throttle;
+import io.mlog.services.security.Login;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

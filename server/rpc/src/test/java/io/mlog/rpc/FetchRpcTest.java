@@ -23,7 +23,7 @@ import io.mlog.protocol.ResponseCodec;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchIterator;
 import io.mlog.records.MarkerBatch;
-import io.mlog.services.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,7 +195,7 @@ class FetchRpcTest {
                 .accept(
                         List.of(
                                 rpc.broker.records.found(
-                                        FetchCommand.PartitionFetch.ofConsumer(
+                                        PartitionFetch.ofConsumer(
                                                 new TopicPartition("t", 0), 0, 1, -1),
                                         rpc.broker.records.log("t", 0))));
 

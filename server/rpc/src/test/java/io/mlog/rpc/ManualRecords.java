@@ -7,16 +7,17 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.PartitionStatus;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.RecordService;
-import io.mlog.services.Refusals;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.PartitionStatus;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.records.Refusals;
+import io.mlog.services.records.WaitingFetch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +89,7 @@ final class ManualRecords implements RecordService {
     @Override
     public synchronized WaitingFetch fetch(
             FetchCommand command, Consumer<List<PartitionFetched>> done) {
-        FetchCommand.PartitionFetch wanted = command.partitions().getFirst();
+        PartitionFetch wanted = command.partitions().getFirst();
         if (wanted.partition().topic().equals(ELSEWHERE)) {
             done.accept(
                     List.of(
@@ -119,7 +120,7 @@ final class ManualRecords implements RecordService {
         return WaitingFetch.NOT_WAITING;
     }
 
-    PartitionFetched found(FetchCommand.PartitionFetch wanted, ManualLog log) {
+    PartitionFetched found(PartitionFetch wanted, ManualLog log) {
         long end = knowsHighWatermark ? log.endOffset() : -1;
         return PartitionFetched.found(
                 wanted.partition(), end, end, 0, log.slice(wanted.offset(), wanted.maxBytes()));

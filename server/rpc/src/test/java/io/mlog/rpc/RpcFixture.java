@@ -10,7 +10,7 @@ import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

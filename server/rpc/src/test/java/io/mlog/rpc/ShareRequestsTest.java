@@ -1,8 +1,8 @@
 package io.mlog.rpc;
 
-import static io.mlog.services.Acknowledgement.ACCEPT;
-import static io.mlog.services.Acknowledgement.GAP;
-import static io.mlog.services.Acknowledgement.RELEASE;
+import static io.mlog.services.shares.Acknowledgement.ACCEPT;
+import static io.mlog.services.shares.Acknowledgement.GAP;
+import static io.mlog.services.shares.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.ConfigOwner;
@@ -20,10 +20,10 @@ import io.mlog.records.Codec;
 import io.mlog.records.GapBatch;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.Acknowledgement;
-import io.mlog.services.AcquiredRecords;
-import io.mlog.services.AcquiredRecords.Range;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.shares.Acknowledgement;
+import io.mlog.services.shares.AcquiredRecords;
+import io.mlog.services.shares.AcquiredRecords.Range;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionState;
 import io.mlog.core.transaction.TransactionVersion;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import io.mlog.model.FindingCause;
 import io.mlog.schemas.api.Permissions;
 import io.mlog.schemas.state.RegistryState;
 import io.mlog.schemas.state.Subject;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.List;
 
 /**

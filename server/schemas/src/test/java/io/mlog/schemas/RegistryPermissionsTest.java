@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.Operation;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

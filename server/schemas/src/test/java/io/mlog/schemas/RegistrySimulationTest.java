@@ -3,7 +3,7 @@ package io.mlog.schemas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.scale.Scale;
-import io.mlog.services.RegistryApi;
+import io.mlog.services.schemas.RegistryApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

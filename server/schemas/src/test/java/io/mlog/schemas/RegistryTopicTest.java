@@ -3,8 +3,8 @@ package io.mlog.schemas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.schemas.log.RegistryLog;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.RegistryApi;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.schemas.RegistryApi;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

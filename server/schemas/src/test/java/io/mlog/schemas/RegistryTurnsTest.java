@@ -2,7 +2,7 @@ package io.mlog.schemas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.RegistryApi;
+import io.mlog.services.schemas.RegistryApi;
 import org.junit.jupiter.api.Test;
 
 final class RegistryTurnsTest extends RegistryFixture {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mlog.services.SchemaService;
+import io.mlog.services.schemas.SchemaService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

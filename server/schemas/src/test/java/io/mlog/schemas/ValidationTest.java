@@ -9,7 +9,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordHeader;
 import io.mlog.records.Room;
-import io.mlog.services.ValueValidation;
+import io.mlog.services.records.ValueValidation;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;

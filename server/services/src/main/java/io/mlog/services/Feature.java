@@ -3,6 +3,8 @@ package io.mlog.services;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
+import io.mlog.services.cluster.FindingReport;
+import io.mlog.services.http.HttpRoutes;
 import java.util.List;
 
 /**

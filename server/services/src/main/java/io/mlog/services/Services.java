@@ -1,5 +1,22 @@
 package io.mlog.services;
 
+import io.mlog.services.cluster.BalanceService;
+import io.mlog.services.cluster.BrokerService;
+import io.mlog.services.cluster.HistoryService;
+import io.mlog.services.cluster.PlacementService;
+import io.mlog.services.groups.GroupService;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.remote.RemoteOffsets;
+import io.mlog.services.remote.RestoreService;
+import io.mlog.services.replication.ReplicaService;
+import io.mlog.services.runtime.Workers;
+import io.mlog.services.schemas.SchemaService;
+import io.mlog.services.security.SecurityService;
+import io.mlog.services.shares.ShareService;
+import io.mlog.services.topics.ConfigService;
+import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.TopicService;
+import io.mlog.services.transactions.TransactionService;
 import java.util.function.Supplier;
 
 /**

@@ -1,7 +1,7 @@
 /**
- * The services that a broker offers to an edge (Kafka, JSON RPC, HTTP), and the messages between
- * replicas of two brokers, as interfaces and values. Knows no sockets, no Netty and no Kafka
- * classes; the broker implements it, the edges call it.
+ * The services that a broker offers to the Kafka protocol, the JSON RPC and HTTP, as interfaces and
+ * values in one subpackage for each subject. The broker implements them. This module uses no
+ * sockets and no Kafka classes.
  */
 @NullMarked
 package io.mlog.services;

@@ -1,6 +1,6 @@
 package io.mlog.shares;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;

@@ -4,17 +4,18 @@ import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.LogSummary;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.PartitionStatus;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.RecordService;
-import io.mlog.services.Timer;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.LogSummary;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.PartitionStatus;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.runtime.Timer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class TestRecords implements RecordService {
     @Override
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
         fetches++;
-        FetchCommand.PartitionFetch wanted = command.partitions().getFirst();
+        PartitionFetch wanted = command.partitions().getFirst();
         TestLog log = log(wanted.partition());
         Runnable attempt =
                 new Runnable() {

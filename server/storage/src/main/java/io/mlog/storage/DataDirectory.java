@@ -84,7 +84,8 @@ public final class DataDirectory implements AutoCloseable {
     /** The entries of the root at startup, until {@link #readAhead} takes them. Guarded by this. */
     private List<Path> children;
 
-    private @Nullable CompletableFuture<Map<Path, FoundPartition>> pendingReadAhead; // guarded by this
+    private @Nullable CompletableFuture<Map<Path, FoundPartition>>
+            pendingReadAhead; // guarded by this
 
     /**
      * A log that is waiting for its readers to finish. {@code directory} is null if no files are to
@@ -378,8 +379,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Tries again to open a log that {@link #openLogs} could not open. */
     public OpenedLog openAgain(LogToOpen log) {
-        OpenedLog opened =
-                opener.openAgain(new LogOpener.Found(log, context(log.partition())));
+        OpenedLog opened = opener.openAgain(new LogOpener.Found(log, context(log.partition())));
         deferredLogs.saveChanges();
         return opened;
     }

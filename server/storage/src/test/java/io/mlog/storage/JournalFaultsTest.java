@@ -146,7 +146,8 @@ class JournalFaultsTest {
 
                 assertThat(disk.directory.hadCorruptJournal()).isTrue();
                 assertThat(disk.readAll()).isEqualTo(Disk.expected(0, round));
-                assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(9);
+                assertThat(disk.directory.guaranteedOffset(Disk.ORDERS, Disk.ORDERS_ID))
+                        .isEqualTo(9);
             }
         }
     }

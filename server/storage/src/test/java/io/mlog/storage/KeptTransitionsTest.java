@@ -106,7 +106,9 @@ final class KeptTransitionsTest {
                 assertThat(disk.log.isCorrupt()).isFalse();
                 assertThat(disk.directory.highWatermark(disk.log)).isEqualTo(17);
                 if (!broken) {
-                    assertThat(disk.directory.guaranteedOffset(disk.log.topicPartition(), ORDERS_ID))
+                    assertThat(
+                                    disk.directory.guaranteedOffset(
+                                            disk.log.topicPartition(), ORDERS_ID))
                             .isEqualTo(17);
                     return;
                 }

@@ -1,6 +1,6 @@
 package io.mlog.tiering;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

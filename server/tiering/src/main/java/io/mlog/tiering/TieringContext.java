@@ -2,8 +2,8 @@ package io.mlog.tiering;
 
 import io.mlog.core.clock.DeletionClock;
 import io.mlog.partitions.HostedPartitions;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.Timer;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.runtime.Timer;
 import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.TransferBuffers;

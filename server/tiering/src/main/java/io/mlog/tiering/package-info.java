@@ -1,4 +1,7 @@
-/** Tiered storage as a feature of a broker. Only the broker and the simulation import it. */
+/**
+ * Tiered storage. The package {@code feature} adds it to a broker, and the simulation runs the
+ * rest.
+ */
 @NullMarked
 package io.mlog.tiering;
 

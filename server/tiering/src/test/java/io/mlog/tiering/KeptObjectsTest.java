@@ -21,7 +21,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.RestoreService;
+import io.mlog.services.remote.RestoreService;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.storage.remote.RemoteFormat;

@@ -9,7 +9,7 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.fixtures.LogLines;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.tiering.write.ObjectAudit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.ProduceCommand.InTransaction;
+import io.mlog.services.records.ProduceCommand.InTransaction;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.log.BatchSource;

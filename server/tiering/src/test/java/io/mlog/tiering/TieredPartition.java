@@ -40,10 +40,11 @@ import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordReader;
 import io.mlog.records.Room;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.ProduceCommand;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.file.FileStore;
@@ -362,8 +363,8 @@ final class TieredPartition implements MetadataLog {
                         1,
                         maxBytes,
                         List.of(
-                                FetchCommand.PartitionFetch.ofConsumer(
-                                        NAME, offset, maxBytes, FetchCommand.NO_EPOCH))),
+                                PartitionFetch.ofConsumer(
+                                        NAME, offset, maxBytes, PartitionFetch.NO_EPOCH))),
                 found -> result.complete(found.getFirst()));
         settle();
         return result;

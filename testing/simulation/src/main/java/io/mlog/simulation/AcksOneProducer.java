@@ -2,7 +2,7 @@ package io.mlog.simulation;
 
 import io.mlog.model.Acks;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -25,10 +25,6 @@ import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.balance.Balancer;
 import io.mlog.features.clock.ClusterClock;
-import io.mlog.features.transactions.CoordinatorContext;
-import io.mlog.features.transactions.CoordinatorQuestions;
-import io.mlog.features.transactions.MarkerWriter;
-import io.mlog.features.transactions.TransactionCoordinator;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -41,12 +37,16 @@ import io.mlog.partitions.ProducerBudget;
 import io.mlog.partitions.ReplicaRepair;
 import io.mlog.partitions.ReplicaSessions;
 import io.mlog.records.Room;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.RecordService;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.replication.ReplicaIdentity;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.log.LogRepair.Loss;
 import io.mlog.tiering.Tiering;
+import io.mlog.transactions.CoordinatorContext;
+import io.mlog.transactions.CoordinatorQuestions;
+import io.mlog.transactions.MarkerWriter;
+import io.mlog.transactions.TransactionCoordinator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
@@ -350,7 +350,8 @@ final class BrokerLife {
 
     /** An attempt reads from the other replicas within one event. */
     private void repair() {
-        for (Partition each : directory.hadOfflineOrCorruptLog() ? hosted.all() : List.<Partition>of()) {
+        for (Partition each :
+                directory.hadOfflineOrCorruptLog() ? hosted.all() : List.<Partition>of()) {
             PartitionImage partition = seat.image().partition(each.name()).orElse(null);
             if (partition != null && each.log().isCorrupt()) {
                 List<ReplicaRepair.Peer> peers =

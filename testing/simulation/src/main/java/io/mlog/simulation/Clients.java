@@ -1,11 +1,11 @@
 package io.mlog.simulation;
 
 import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.features.transactions.StateTopic;
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.transactions.StateTopic;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 

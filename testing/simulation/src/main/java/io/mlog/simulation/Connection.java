@@ -1,6 +1,6 @@
 package io.mlog.simulation;
 
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.WaitingFetch;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

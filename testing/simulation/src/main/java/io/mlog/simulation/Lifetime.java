@@ -1,6 +1,6 @@
 package io.mlog.simulation;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 

@@ -6,7 +6,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.ProducerIdentity;
+import io.mlog.services.transactions.ProducerIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

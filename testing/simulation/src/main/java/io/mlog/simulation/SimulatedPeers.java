@@ -1,10 +1,10 @@
 package io.mlog.simulation;
 
 import io.mlog.core.metadata.image.BrokerImage;
-import io.mlog.features.transactions.TransactionPeers;
 import io.mlog.model.MlogException;
-import io.mlog.services.Enlistment;
-import io.mlog.services.MarkerCommand;
+import io.mlog.services.transactions.Enlistment;
+import io.mlog.services.transactions.MarkerCommand;
+import io.mlog.transactions.TransactionPeers;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

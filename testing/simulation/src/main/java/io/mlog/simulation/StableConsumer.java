@@ -4,10 +4,11 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -74,9 +75,8 @@ final class StableConsumer {
     CompletableFuture<Long> read(BrokerLife life, long offset, int waitMs) {
         int maxBytes = 1 + clients.random().nextInt(2000);
         CompletableFuture<Long> next = new CompletableFuture<>();
-        FetchCommand.PartitionFetch wanted =
-                FetchCommand.PartitionFetch.ofConsumer(
-                        name, offset, maxBytes, FetchCommand.NO_EPOCH);
+        PartitionFetch wanted =
+                PartitionFetch.ofConsumer(name, offset, maxBytes, PartitionFetch.NO_EPOCH);
         life.records()
                 .fetch(
                         new FetchCommand(

@@ -3,10 +3,11 @@ package io.mlog.simulation;
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.LeaderStatus;
 import io.mlog.partitions.Partition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -69,12 +70,12 @@ final class VirtualConsumer {
 
     /** Runs at the broker. */
     private void read(BrokerLife life, Connection line, int question, boolean anyCopy, int waitMs) {
-        FetchCommand.PartitionFetch wanted =
-                FetchCommand.PartitionFetch.ofConsumer(
+        PartitionFetch wanted =
+                PartitionFetch.ofConsumer(
                         clients.machines().settings().partition(partition),
                         position,
                         MAX_BYTES,
-                        FetchCommand.NO_EPOCH);
+                        PartitionFetch.NO_EPOCH);
         life.records()
                 .fetch(
                         new FetchCommand(

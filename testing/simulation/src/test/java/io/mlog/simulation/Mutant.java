@@ -17,7 +17,7 @@ record Mutant(
     private static final String CORE = "server/core/src/main/java/io/mlog/core/";
     private static final String PARTITION = "server/partitions/src/main/java/io/mlog/partitions/";
     private static final String TRANSACTIONS =
-            "server/features/src/main/java/io/mlog/features/transactions/";
+            "server/transactions/src/main/java/io/mlog/transactions/";
     private static final String STORAGE = "server/storage/src/main/java/io/mlog/storage/";
 
     /** Other rules hold too, no run of a seed waits so long, or too much must meet. */

@@ -2,9 +2,9 @@ package io.mlog.simulation;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.TransactionVersion;
-import io.mlog.features.transactions.TransactionCoordinator;
 import io.mlog.model.Acks;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.transactions.TransactionCoordinator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import io.mlog.model.Principals;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
-import io.mlog.services.HttpSender;
+import io.mlog.services.http.HttpSender;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

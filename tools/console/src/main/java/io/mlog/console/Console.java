@@ -1,16 +1,16 @@
 package io.mlog.console;
 
 import io.mlog.client.AdminClient;
-import io.mlog.console.clients.ClientPool;
+import io.mlog.frontend.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.Frame;
-import io.mlog.services.Http;
-import io.mlog.services.Http.Response;
-import io.mlog.services.HttpSender.Permission;
-import io.mlog.services.Pages;
-import io.mlog.services.Workers;
+import io.mlog.services.http.Http;
+import io.mlog.services.http.Http.Response;
+import io.mlog.services.http.HttpSender.Permission;
+import io.mlog.services.http.Pages;
+import io.mlog.services.runtime.Workers;
 import io.mlog.services.text.JsonText;
 import java.util.List;
 import java.util.Map;

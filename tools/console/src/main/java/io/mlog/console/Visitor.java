@@ -2,7 +2,7 @@ package io.mlog.console;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.why.GroupLag;
-import io.mlog.console.clients.ClientPool;
+import io.mlog.frontend.ClientPool;
 import io.mlog.protocol.Frame;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.mlog.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.services.Http.Response;
+import io.mlog.services.http.Http.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package io.mlog.rest;
 
 import io.mlog.client.AdminClient;
-import io.mlog.console.clients.ClientPool;
+import io.mlog.frontend.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.HttpSender;
+import io.mlog.services.http.HttpSender;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

@@ -6,7 +6,7 @@ import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ProduceBatch;
-import io.mlog.services.HttpSender;
+import io.mlog.services.http.HttpSender;
 import io.mlog.services.text.ReleasedErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

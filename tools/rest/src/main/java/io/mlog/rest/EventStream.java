@@ -1,7 +1,7 @@
 package io.mlog.rest;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Http;
+import io.mlog.services.http.Http;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;

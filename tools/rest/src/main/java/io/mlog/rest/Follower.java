@@ -1,6 +1,6 @@
 package io.mlog.rest;
 
-import io.mlog.services.HttpSender;
+import io.mlog.services.http.HttpSender;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package io.mlog.rest;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.UserParts;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.mlog.client.ShareMember;
 import io.mlog.client.ShareStart;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.HttpSender;
+import io.mlog.services.http.HttpSender;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@ package io.mlog.rest;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.Http;
-import io.mlog.services.HttpSender;
-import io.mlog.services.RecordApi;
+import io.mlog.services.http.Http;
+import io.mlog.services.http.HttpSender;
+import io.mlog.services.http.RecordApi;
 import java.nio.BufferOverflowException;
 import java.util.LinkedHashMap;
 import java.util.Map;

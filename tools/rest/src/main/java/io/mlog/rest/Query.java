@@ -1,7 +1,7 @@
 package io.mlog.rest;
 
 import io.mlog.protocol.Bytes;
-import io.mlog.services.RequestUri;
+import io.mlog.services.http.RequestUri;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

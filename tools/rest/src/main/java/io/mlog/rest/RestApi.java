@@ -2,17 +2,17 @@ package io.mlog.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.console.clients.ClientPool;
+import io.mlog.frontend.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
-import io.mlog.services.Http.Request;
-import io.mlog.services.Http.Response;
-import io.mlog.services.HttpRoutes;
-import io.mlog.services.HttpSender.Permission;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.RequestUri;
-import io.mlog.services.VirtualWorkers;
+import io.mlog.services.http.Http.Request;
+import io.mlog.services.http.Http.Response;
+import io.mlog.services.http.HttpRoutes;
+import io.mlog.services.http.HttpSender.Permission;
+import io.mlog.services.http.RequestUri;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.runtime.VirtualWorkers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,11 +1,11 @@
 package io.mlog.rest;
 
 import io.mlog.protocol.Frame;
-import io.mlog.services.HttpSender;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.MemoryQueue;
-import io.mlog.services.MemoryQueue.Lease;
+import io.mlog.services.http.HttpSender;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.MemoryQueue;
+import io.mlog.services.memory.MemoryQueue.Lease;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

@@ -9,7 +9,7 @@ import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordFilter;
-import io.mlog.services.MemoryQueue;
+import io.mlog.services.memory.MemoryQueue;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.mlog.rest;
 
-import io.mlog.services.Http;
-import io.mlog.services.Http.Response;
-import io.mlog.services.HttpSender;
+import io.mlog.services.http.Http;
+import io.mlog.services.http.Http.Response;
+import io.mlog.services.http.HttpSender;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
-import io.mlog.services.RequestUri;
+import io.mlog.services.http.RequestUri;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;

@@ -8,7 +8,7 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.scale.FuzzTarget;
-import io.mlog.services.RequestUri;
+import io.mlog.services.http.RequestUri;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Base64;

@@ -1,10 +1,10 @@
 package io.mlog.broker.clients;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.ClientReport;
-import io.mlog.services.ClientReport.Failure;
-import io.mlog.services.ClientReport.Identity;
-import io.mlog.services.ClientReport.TopicUse;
+import io.mlog.services.security.ClientReport;
+import io.mlog.services.security.ClientReport.Failure;
+import io.mlog.services.security.ClientReport.Identity;
+import io.mlog.services.security.ClientReport.TopicUse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.mlog.broker.clients;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Principals;
-import io.mlog.services.Caller;
-import io.mlog.services.ClientActivity;
-import io.mlog.services.ClientReport;
-import io.mlog.services.ClientReport.Identity;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.security.Caller;
+import io.mlog.services.security.ClientActivity;
+import io.mlog.services.security.ClientReport;
+import io.mlog.services.security.ClientReport.Identity;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -22,8 +22,8 @@ import io.mlog.partitions.IsrProposals;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.flush.RunningWrites;
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
-import io.mlog.services.ScheduledTimer;
+import io.mlog.services.cluster.FindingReport;
+import io.mlog.services.runtime.ScheduledTimer;
 import io.mlog.storage.DataDirectory;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -86,7 +86,7 @@ public final class DiskHealth implements Feature {
         return verdict;
     }
 
-    /** See {@link io.mlog.services.BrokerService#slowDiskReported}. Any thread. */
+    /** See {@link io.mlog.services.cluster.BrokerService#slowDiskReported}. Any thread. */
     public CompletableFuture<Boolean> slowDiskReported(int sender, boolean avoid) {
         CompletableFuture<Boolean> healthy = new CompletableFuture<>();
         timer.after(

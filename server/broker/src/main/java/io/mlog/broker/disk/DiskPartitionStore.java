@@ -414,7 +414,8 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     /** Restores and opens the replica's kept directory, if it has one. */
-    private void restoreKept(ImageDelta.Replica replica, TopicSettings settings) throws IOException {
+    private void restoreKept(ImageDelta.Replica replica, TopicSettings settings)
+            throws IOException {
         restoresAwaitingSpace.remove(replica.name());
         FoundPartition found;
         try {
@@ -515,7 +516,8 @@ public final class DiskPartitionStore implements PartitionStore {
     public void delete(Partition partition, boolean reassigned) throws IOException {
         TopicId id = partition.topicId();
         boolean mayBeUndeleted =
-                latestImage.level() >= MetadataLevel.KEPT_TOPICS && latestImage.topic(id).isPresent();
+                latestImage.level() >= MetadataLevel.KEPT_TOPICS
+                        && latestImage.topic(id).isPresent();
         if (!reassigned && (latestImage.kept().topic(id).isPresent() || mayBeUndeleted)) {
             // The producer state is saved with the log, so it is released afterwards.
             deleted.keep(latestImage, partition);

@@ -1,6 +1,6 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.net.FileDescriptors;
+import io.mlog.broker.net.sockets.FileDescriptors;
 import io.mlog.partitions.flush.RunningWrites;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileFailure;

@@ -1,6 +1,6 @@
 package io.mlog.broker.disk;
 
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.OpenedLog;
 

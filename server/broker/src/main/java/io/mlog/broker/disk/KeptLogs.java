@@ -9,7 +9,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.services.Feature;
-import io.mlog.services.Workers.OnFailure;
+import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
 import java.util.List;

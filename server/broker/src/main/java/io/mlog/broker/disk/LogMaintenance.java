@@ -10,7 +10,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.compaction.Compactor;
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.storage.DataDirectory;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.partitions.flush.FlushMeter;
-import io.mlog.services.PartitionStatus;
+import io.mlog.services.records.PartitionStatus;
 
 /** Figures of the logs and of the flusher. Any thread. */
 public final class LogMetrics implements MetricSource {

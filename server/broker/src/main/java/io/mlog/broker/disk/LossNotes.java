@@ -1,7 +1,7 @@
 package io.mlog.broker.disk;
 
 import io.mlog.model.FindingCause;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;

@@ -3,7 +3,7 @@ package io.mlog.broker.disk;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.model.FindingCause;
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.storage.DataDirectory;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.text.ShellWord;
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.replication.DiskComparison;
 import io.mlog.features.FeatureContext;
 import io.mlog.protocol.ReportSlowDisk;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 
 /** Sends the reports of a {@link DiskComparison} to the other brokers. Owned by the timer. */
 final class SlowDiskReports {

@@ -3,7 +3,7 @@ package io.mlog.broker.findings;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.protocol.Finding;
-import io.mlog.services.Pages.FindingKind;
+import io.mlog.services.http.Pages.FindingKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

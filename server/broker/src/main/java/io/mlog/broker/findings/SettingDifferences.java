@@ -5,7 +5,7 @@ import io.mlog.config.Setting.Trait;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.mlog.broker.http;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.services.Http.Response;
+import io.mlog.services.http.Http.Response;
 
 /**
  * The page {@code /caught-up}, a readiness check for rolling updates: 503 until this broker's

@@ -3,7 +3,7 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.model.ScramMechanism;
-import io.mlog.services.Http.Response;
+import io.mlog.services.http.Http.Response;
 import java.util.Base64;
 
 /** The frame of the pages that need no script, and the policy under which all pages run. */

@@ -1,8 +1,8 @@
 package io.mlog.broker.http;
 
 import io.mlog.model.MlogException;
-import io.mlog.services.Http.Response;
-import io.mlog.services.HttpRoutes;
+import io.mlog.services.http.Http.Response;
+import io.mlog.services.http.HttpRoutes;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;

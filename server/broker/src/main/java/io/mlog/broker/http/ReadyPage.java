@@ -1,7 +1,7 @@
 package io.mlog.broker.http;
 
-import io.mlog.services.Health;
-import io.mlog.services.Http.Response;
+import io.mlog.services.cluster.Health;
+import io.mlog.services.http.Http.Response;
 import java.util.ArrayList;
 import java.util.List;
 

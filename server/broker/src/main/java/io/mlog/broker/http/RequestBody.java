@@ -1,6 +1,6 @@
 package io.mlog.broker.http;
 
-import io.mlog.services.MemoryQueue;
+import io.mlog.services.memory.MemoryQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http.HttpRequest;

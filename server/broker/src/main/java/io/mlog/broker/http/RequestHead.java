@@ -1,7 +1,7 @@
 package io.mlog.broker.http;
 
 import io.mlog.broker.security.Peer;
-import io.mlog.services.RequestUri;
+import io.mlog.services.http.RequestUri;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -2,8 +2,8 @@ package io.mlog.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.services.Http;
-import io.mlog.services.Http.Response;
+import io.mlog.services.http.Http;
+import io.mlog.services.http.Http.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -8,7 +8,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.oauth.ProviderHttp;
-import io.mlog.services.Http.Response;
+import io.mlog.services.http.Http.Response;
 import java.net.URLEncoder;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

@@ -10,7 +10,7 @@ import io.mlog.core.replication.IsrMember;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

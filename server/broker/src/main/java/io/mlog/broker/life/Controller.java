@@ -17,7 +17,7 @@ import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.model.PeerId;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchOffset;
-import io.mlog.services.RemoteOffsets;
+import io.mlog.services.remote.RemoteOffsets;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 

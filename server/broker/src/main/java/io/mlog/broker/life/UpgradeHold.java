@@ -11,7 +11,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package io.mlog.broker.net;
 
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.model.HostPort;
-import io.mlog.services.ClientActivity;
-import io.mlog.services.Login;
-import io.mlog.services.Throttle;
+import io.mlog.services.runtime.Throttle;
+import io.mlog.services.security.ClientActivity;
+import io.mlog.services.security.Login;
 import io.netty.channel.Channel;
 import java.util.HashMap;
 import java.util.Map;

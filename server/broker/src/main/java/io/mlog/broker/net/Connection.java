@@ -1,9 +1,10 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.sockets.FileDescriptors;
 import io.mlog.config.ConnectionRules;
 import io.mlog.model.Principals;
-import io.mlog.services.BufferMemory;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.BufferMemory;
+import io.mlog.services.memory.UserParts;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

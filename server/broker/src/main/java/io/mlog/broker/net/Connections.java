@@ -1,6 +1,6 @@
 package io.mlog.broker.net;
 
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.UserParts;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package io.mlog.broker.net;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.OutputStream;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * The payload of a large response, written in pieces outside the heap. It counts against {@link
  * MemoryKind#RESPONSE_BUFFERS} until it is sent or discarded. Writing throws the error of {@link
- * io.mlog.services.BufferMemory#shortage} if there is no room. One thread at a time.
+ * io.mlog.services.memory.BufferMemory#shortage} if there is no room. One thread at a time.
  */
 final class EncodedResponse extends OutputStream {
     private static final int PIECE_BYTES = 64 << 10;

@@ -1,12 +1,16 @@
 package io.mlog.broker.net;
 
 import io.mlog.broker.clients.ClientTable;
+import io.mlog.broker.net.frames.BadFrameException;
+import io.mlog.broker.net.frames.FrameAssembler;
+import io.mlog.broker.net.frames.FrameBudget;
+import io.mlog.broker.net.frames.FrameReceiveBuffers;
 import io.mlog.broker.security.ConnectionLogin;
 import io.mlog.broker.security.Quotas;
-import io.mlog.services.BufferMemory;
-import io.mlog.services.ClientActivity;
-import io.mlog.services.Login;
-import io.mlog.services.Throttle;
+import io.mlog.services.memory.BufferMemory;
+import io.mlog.services.runtime.Throttle;
+import io.mlog.services.security.ClientActivity;
+import io.mlog.services.security.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -220,7 +224,8 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     /** Also true while reading is paused: an unread request may wait, so the client is not idle. */
     @Override
     public boolean isWaiting() {
-        boolean readingPaused = !channel.config().isAutoRead() && !closing && !connection.isEnding();
+        boolean readingPaused =
+                !channel.config().isAutoRead() && !closing && !connection.isEnding();
         return readingPaused || session.isWaiting();
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.frames.FrameReceiveBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

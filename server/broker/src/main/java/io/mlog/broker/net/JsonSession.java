@@ -1,5 +1,7 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.frames.FrameAssembler;
+import io.mlog.broker.net.frames.FrameBudget;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -8,11 +10,11 @@ import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.rpc.AwaitSlot;
 import io.mlog.rpc.JsonExchange;
-import io.mlog.services.ClientActivity;
-import io.mlog.services.Login;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.Throttle;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.runtime.Throttle;
+import io.mlog.services.security.ClientActivity;
+import io.mlog.services.security.Login;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

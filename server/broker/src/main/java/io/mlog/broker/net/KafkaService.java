@@ -2,7 +2,7 @@ package io.mlog.broker.net;
 
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.api.KafkaReply;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

@@ -2,8 +2,8 @@ package io.mlog.broker.net;
 
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.records.WaitingFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -84,7 +84,8 @@ final class KafkaSession implements ProtocolSession {
                         peer,
                         reply -> {
                             if (reply instanceof KafkaReply.Send) {
-                                connection.logClientError(reply.api() + " request rejected: " + why);
+                                connection.logClientError(
+                                        reply.api() + " request rejected: " + why);
                             }
                             request.accept(reply);
                         });

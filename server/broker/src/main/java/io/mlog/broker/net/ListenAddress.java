@@ -1,7 +1,7 @@
 package io.mlog.broker.net;
 
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.cluster.AdvertisedAddresses;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.Optional;

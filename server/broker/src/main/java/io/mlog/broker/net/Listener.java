@@ -1,6 +1,9 @@
 package io.mlog.broker.net;
 
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.broker.net.sockets.AcceptFailures;
+import io.mlog.broker.net.sockets.Sockets;
+import io.mlog.broker.net.sockets.Transport;
+import io.mlog.services.cluster.AdvertisedAddresses;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

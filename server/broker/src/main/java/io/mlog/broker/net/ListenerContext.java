@@ -1,9 +1,11 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.frames.FrameBudget;
+import io.mlog.broker.net.tls.Certificates;
 import io.mlog.broker.security.Security;
 import io.mlog.cluster.net.RateLimitedLog;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.LongSupplier;

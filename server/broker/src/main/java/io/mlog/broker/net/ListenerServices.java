@@ -1,10 +1,11 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.tls.Certificates;
 import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.rpc.JsonService;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.util.Optional;
 
 /**

@@ -2,6 +2,7 @@ package io.mlog.broker.net;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mlog.broker.net.frames.FrameBudget;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import java.util.EnumMap;

@@ -1,7 +1,8 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.tls.ClientCertificateTrust;
 import io.mlog.broker.security.Peer;
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.cluster.AdvertisedAddresses;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;

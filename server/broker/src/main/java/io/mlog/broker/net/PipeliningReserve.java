@@ -1,8 +1,8 @@
 package io.mlog.broker.net;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.UserParts;
 
 /**
  * Lets other users send several requests on a connection while one user has filled the share of

@@ -1,5 +1,7 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.frames.FrameReceiveBuffers;
+import io.mlog.broker.net.sockets.Transport;
 import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.services.text.Redaction;
 import io.netty.buffer.ByteBuf;

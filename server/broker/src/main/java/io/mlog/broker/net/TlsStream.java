@@ -1,5 +1,7 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.tls.Certificates;
+import io.mlog.broker.net.tls.ClientCertificateTrust;
 import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.model.Principals;
 import io.netty.buffer.ByteBuf;

@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.services.LeaderAnswer;
+import io.mlog.services.records.LeaderAnswer;
 
 /** The outcome of a request to a leader. */
 public sealed interface FetchOutcome {

@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 
 /**
  * The bounds of a fetcher.

@@ -1,7 +1,7 @@
 package io.mlog.broker.replica;
 
-import io.mlog.services.ReplicaIdentity;
-import io.mlog.services.Timer;
+import io.mlog.services.replication.ReplicaIdentity;
+import io.mlog.services.runtime.Timer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 

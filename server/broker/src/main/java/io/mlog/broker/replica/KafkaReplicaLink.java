@@ -1,12 +1,12 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.net.NetworkBrokerClient;
-import io.mlog.broker.net.PeerPipeline;
+import io.mlog.broker.net.peer.NetworkBrokerClient;
+import io.mlog.broker.net.peer.PeerPipeline;
 import io.mlog.features.client.Lane;
 import io.mlog.kafka.records.ReplicaFetchCodec;
 import io.mlog.kafka.records.ReplicaFetchCodec.MalformedAnswerException;
 import io.mlog.model.HostPort;
-import io.mlog.services.ReplicaFetchCommand;
+import io.mlog.services.replication.ReplicaFetchCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

@@ -3,7 +3,7 @@ package io.mlog.broker.replica;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
-import io.mlog.services.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaFetchPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -6,10 +6,10 @@ import io.mlog.partitions.FetchTarget;
 import io.mlog.partitions.FollowerListener;
 import io.mlog.partitions.ReplicaData;
 import io.mlog.partitions.flush.WakeUps;
-import io.mlog.services.LeaderAnswer;
-import io.mlog.services.ReplicaFetchCommand;
-import io.mlog.services.ReplicaFetchPartition;
-import io.mlog.services.ReplicaFetched;
+import io.mlog.services.records.LeaderAnswer;
+import io.mlog.services.replication.ReplicaFetchCommand;
+import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.replication.ReplicaFetched;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -163,7 +163,8 @@ final class ReplicaFetcher {
         int requestGeneration = generation;
         outstanding++;
         context.stats().requested(next.size());
-        link.fetch(command, outcome -> guarded(() -> handleOutcome(requestGeneration, outcome)).run());
+        link.fetch(
+                command, outcome -> guarded(() -> handleOutcome(requestGeneration, outcome)).run());
     }
 
     private ReplicaFetchCommand command(
@@ -267,7 +268,8 @@ final class ReplicaFetcher {
             LOG.debug("fetching from {} failed (attempt {}): {}", leader, failures, reason);
         }
         int pauseGeneration = generation;
-        context.timer().after(pauseMs, () -> link.execute(guarded(() -> pauseOver(pauseGeneration))));
+        context.timer()
+                .after(pauseMs, () -> link.execute(guarded(() -> pauseOver(pauseGeneration))));
     }
 
     private void pauseOver(int pauseGeneration) {

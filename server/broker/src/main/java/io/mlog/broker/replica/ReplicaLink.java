@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.services.ReplicaFetchCommand;
+import io.mlog.services.replication.ReplicaFetchCommand;
 import java.util.function.Consumer;
 
 /**

@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.net.NetworkBrokerClient;
+import io.mlog.broker.net.peer.NetworkBrokerClient;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ReplicationConfig;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -12,9 +12,9 @@ import io.mlog.partitions.FollowerListener;
 import io.mlog.partitions.ReplicaSessions;
 import io.mlog.protocol.Frame;
 import io.mlog.services.Feature;
-import io.mlog.services.ReplicaIdentity;
-import io.mlog.services.ReplicaService;
-import io.mlog.services.Workers.OnFailure;
+import io.mlog.services.replication.ReplicaIdentity;
+import io.mlog.services.replication.ReplicaService;
+import io.mlog.services.runtime.Workers.OnFailure;
 import java.security.SecureRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.random.RandomGenerator;

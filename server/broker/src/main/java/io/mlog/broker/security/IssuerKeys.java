@@ -6,7 +6,7 @@ import io.mlog.config.TrustedCertificates;
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.oauth.Provider;
 import io.mlog.protocol.oauth.ProviderHttp;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.text.Redaction;
 import java.io.IOException;
 import java.net.UnknownHostException;

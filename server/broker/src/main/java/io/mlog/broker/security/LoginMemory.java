@@ -1,8 +1,8 @@
 package io.mlog.broker.security;
 
 import io.mlog.core.access.UserGroups;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

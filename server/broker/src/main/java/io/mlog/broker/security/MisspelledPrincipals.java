@@ -7,7 +7,7 @@ import io.mlog.model.Acl;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Principals;
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.text.ShellWord;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import java.util.Optional;
  * What a connection tells of its other end before any request.
  *
  * @param host its IP address
- * @param listener through which it came, see {@link io.mlog.services.AdvertisedAddresses}
+ * @param listener through which it came, see {@link io.mlog.services.cluster.AdvertisedAddresses}
  */
 public record Peer(String host, String listener, boolean tls, Optional<Certificate> certificate) {
     /**

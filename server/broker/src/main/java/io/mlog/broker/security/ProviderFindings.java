@@ -1,7 +1,7 @@
 package io.mlog.broker.security;
 
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 
 /**
  * Reports identity providers that cannot be used, and tokens with the name of a password user. Any

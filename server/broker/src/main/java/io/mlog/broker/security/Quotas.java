@@ -6,7 +6,7 @@ import io.mlog.core.access.Quota;
 import io.mlog.core.access.QuotaAccounts;
 import io.mlog.model.Principals;
 import io.mlog.model.QuotaKey;
-import io.mlog.services.Throttle;
+import io.mlog.services.runtime.Throttle;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;

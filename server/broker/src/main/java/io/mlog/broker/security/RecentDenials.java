@@ -1,7 +1,7 @@
 package io.mlog.broker.security;
 
-import io.mlog.services.SecurityReport.Attempt;
-import io.mlog.services.SecurityReport.Denial;
+import io.mlog.services.security.SecurityReport.Attempt;
+import io.mlog.services.security.SecurityReport.Denial;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.mlog.broker.security;
 import io.mlog.broker.security.TokenVerifier.Rejection;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Principals;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.mlog.config.SettingFile;
 import io.mlog.config.TokenConfig;
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.oauth.Provider;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.mlog.config.TokenConfig;
 import io.mlog.core.access.UserGroups;
 import io.mlog.model.Principals;
 import io.mlog.protocol.oauth.Tokens;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -10,7 +10,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -165,7 +165,8 @@ final class HostedPartitionDiff {
                 if (appliedImage.kept().returned().containsKey(topic.id())) {
                     deleteUnderFormerName(topic, name.partition());
                 }
-                replicas.add(new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
+                replicas.add(
+                        new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
             }
         }
         List<PartitionStore.Opened> opened = store.open(replicas, appliedImage.level());
@@ -293,7 +294,8 @@ final class HostedPartitionDiff {
         Partition partition = removed.partition();
         try {
             store.delete(
-                    partition, !removed.deleted() && appliedImage.topic(partition.topicId()).isPresent());
+                    partition,
+                    !removed.deleted() && appliedImage.topic(partition.topicId()).isPresent());
         } catch (IOException failure) {
             LOG.error(
                     "the records of deleted partition {} cannot be removed: {}",

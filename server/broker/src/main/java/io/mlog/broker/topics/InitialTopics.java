@@ -2,10 +2,10 @@ package io.mlog.broker.topics;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.NewTopic;
-import io.mlog.services.Retry;
-import io.mlog.services.Timer;
-import io.mlog.services.TopicService;
+import io.mlog.services.runtime.Retry;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.topics.NewTopic;
+import io.mlog.services.topics.TopicService;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

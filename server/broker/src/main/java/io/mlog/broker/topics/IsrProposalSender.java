@@ -12,7 +12,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.IsrProposals;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,11 +10,11 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.NewTopic;
-import io.mlog.services.RegisteredBudgets;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.RegisteredBudgets;
+import io.mlog.services.memory.UserParts;
+import io.mlog.services.topics.NewTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class MetadataReserve {
         this.segmentBytes = segmentBytes;
     }
 
-    /** See {@link io.mlog.services.TopicService#withinPart}. */
+    /** See {@link io.mlog.services.topics.TopicService#withinPart}. */
     <T> CompletableFuture<T> topic(
             String principal, NewTopic wanted, Supplier<CompletableFuture<T>> change) {
         if (isExempt(principal)) {

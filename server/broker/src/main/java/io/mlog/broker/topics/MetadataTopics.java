@@ -9,7 +9,6 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.features.tiering.TieringNotices;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -18,9 +17,10 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.UnopenedReplica;
-import io.mlog.services.ConfigChange;
-import io.mlog.services.NewTopic;
-import io.mlog.services.TopicService;
+import io.mlog.services.topics.ConfigChange;
+import io.mlog.services.topics.NewTopic;
+import io.mlog.services.topics.TopicService;
+import io.mlog.tiering.feature.TieringNotices;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -247,7 +247,8 @@ public final class MetadataTopics implements TopicService {
             List<ConfigEdit> edits = changes.stream().map(MetadataTopics::edit).toList();
             return reconfigure(
                     topic,
-                    (before, metadataVersion) -> TopicConfigs.edited(before, edits, metadataVersion),
+                    (before, metadataVersion) ->
+                            TopicConfigs.edited(before, edits, metadataVersion),
                     new MetadataCommand.SetTopicConfigs(topic, edits),
                     validateOnly);
         } catch (MlogException error) {
@@ -340,8 +341,7 @@ public final class MetadataTopics implements TopicService {
     private static TopicImage committedResult(CommandResult.Done done, Throwable failure) {
         Throwable cause = MlogException.causeOf(failure);
         if (cause instanceof TimeoutException
-                || (cause instanceof MlogException error
-                        && error.code() == ErrorCode.NOT_READY)) {
+                || (cause instanceof MlogException error && error.code() == ErrorCode.NOT_READY)) {
             return topicOf(done);
         }
         throw new CompletionException(cause);

@@ -9,9 +9,9 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.RegisteredBudgets;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

@@ -2,8 +2,8 @@ package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import io.mlog.storage.DataDirectory;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

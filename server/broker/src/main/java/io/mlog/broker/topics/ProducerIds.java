@@ -5,7 +5,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.ProducerIdRange;
-import io.mlog.services.ProducerIdentity;
+import io.mlog.services.transactions.ProducerIdentity;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

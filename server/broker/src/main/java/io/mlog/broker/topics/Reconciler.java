@@ -173,7 +173,10 @@ public final class Reconciler implements AutoCloseable {
     private synchronized @Nullable MetadataImage next() {
         MetadataImage image = newest;
         boolean due =
-                image != null && (retryRequested || image.appliedIndex() > reconciledIndex || isDue(image));
+                image != null
+                        && (retryRequested
+                                || image.appliedIndex() > reconciledIndex
+                                || isDue(image));
         if ((!closed && due) || !changes.backlog().isEmpty()) {
             return image;
         }

@@ -3,11 +3,11 @@ package io.mlog.broker.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Caller;
-import io.mlog.services.ClientReport.Client;
-import io.mlog.services.ClientReport.TopicUse;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.security.Caller;
+import io.mlog.services.security.ClientReport.Client;
+import io.mlog.services.security.ClientReport.TopicUse;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;

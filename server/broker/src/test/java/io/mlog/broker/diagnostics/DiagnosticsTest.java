@@ -7,7 +7,7 @@ import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
 import io.mlog.metrics.Metrics;
 import io.mlog.protocol.DescribeDiagnostics;
-import io.mlog.services.Workers;
+import io.mlog.services.runtime.Workers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -26,7 +26,7 @@ import io.mlog.partitions.ProducerBudget;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.memory.MemoryFileStore.Crash;

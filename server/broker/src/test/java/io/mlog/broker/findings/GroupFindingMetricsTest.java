@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.metrics.Metrics;
-import io.mlog.services.Pages.FindingKind;
-import io.mlog.services.Pages.GroupCounts;
+import io.mlog.services.http.Pages.FindingKind;
+import io.mlog.services.http.Pages.GroupCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.broker.security.Peer;
 import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.Await;
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.cluster.AdvertisedAddresses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;

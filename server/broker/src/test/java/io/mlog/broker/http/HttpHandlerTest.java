@@ -9,7 +9,7 @@ import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

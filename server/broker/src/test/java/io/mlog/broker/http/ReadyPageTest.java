@@ -3,10 +3,10 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.Health;
-import io.mlog.services.Health.Kind;
-import io.mlog.services.Health.Problem;
-import io.mlog.services.Http.Response;
+import io.mlog.services.cluster.Health;
+import io.mlog.services.cluster.Health.Kind;
+import io.mlog.services.cluster.Health.Problem;
+import io.mlog.services.http.Http.Response;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

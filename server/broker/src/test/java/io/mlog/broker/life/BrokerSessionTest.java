@@ -16,7 +16,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.LocalRecords;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

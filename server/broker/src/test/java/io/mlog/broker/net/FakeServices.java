@@ -7,7 +7,7 @@ import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.rpc.JsonExchange;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
-import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.cluster.AdvertisedAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

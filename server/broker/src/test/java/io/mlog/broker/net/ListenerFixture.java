@@ -2,13 +2,15 @@ package io.mlog.broker.net;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.broker.net.sockets.Sockets;
+import io.mlog.broker.net.sockets.Transport;
 import io.mlog.broker.security.Security;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;

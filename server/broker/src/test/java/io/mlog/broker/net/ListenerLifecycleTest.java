@@ -4,11 +4,12 @@ import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.broker.security.Security;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.util.List;

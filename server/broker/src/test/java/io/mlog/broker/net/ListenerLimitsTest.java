@@ -3,7 +3,7 @@ package io.mlog.broker.net;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
 import io.netty.buffer.AdaptiveByteBufAllocator;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;

@@ -8,7 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
 import io.mlog.partitions.ReplicaData;
-import io.mlog.services.LeaderAnswer;
+import io.mlog.services.records.LeaderAnswer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.mlog.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.LeaderAnswer;
-import io.mlog.services.ReplicaFetchCommand;
-import io.mlog.services.ReplicaFetchPartition;
+import io.mlog.services.records.LeaderAnswer;
+import io.mlog.services.replication.ReplicaFetchCommand;
+import io.mlog.services.replication.ReplicaFetchPartition;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.HostPort;
 import io.mlog.partitions.FetchTarget;
-import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.replication.ReplicaIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

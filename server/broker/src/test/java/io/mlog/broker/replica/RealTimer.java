@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;

@@ -13,10 +13,11 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.ReplicaMetrics;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.PartitionProduced;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.PartitionProduced;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -295,10 +296,10 @@ final class ReplicationOnSocketsTest {
                 1,
                 1 << 20,
                 List.of(
-                        FetchCommand.PartitionFetch.ofConsumer(
+                        PartitionFetch.ofConsumer(
                                 new TopicPartition("orders", 0),
                                 offset,
                                 1 << 20,
-                                FetchCommand.NO_EPOCH)));
+                                PartitionFetch.NO_EPOCH)));
     }
 }

@@ -12,7 +12,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ListTopics;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.SecurityReport.Attempt;
-import io.mlog.services.SecurityReport.Denial;
+import io.mlog.services.security.SecurityReport.Attempt;
+import io.mlog.services.security.SecurityReport.Denial;
 import org.junit.jupiter.api.Test;
 
 class RecentDenialsTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.BrokerServer;
 import io.mlog.broker.life.LibrariesInMemory;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.fixtures.LogLines;

@@ -3,7 +3,7 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.net.Certificates;
+import io.mlog.broker.net.tls.Certificates;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
 import io.mlog.config.SettingFile;

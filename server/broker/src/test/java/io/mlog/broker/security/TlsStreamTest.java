@@ -2,14 +2,14 @@ package io.mlog.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.HttpProtocol;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
 import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.RequestServices;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
+import io.mlog.broker.net.tls.Certificates;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaReply;
@@ -19,8 +19,8 @@ import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.records.RecordsSlice;
 import io.mlog.rpc.JsonService;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.records.WaitingFetch;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -4,7 +4,7 @@ import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.net.Certificates;
+import io.mlog.broker.net.tls.Certificates;
 import io.mlog.fixtures.LogLines;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.ListTopics;

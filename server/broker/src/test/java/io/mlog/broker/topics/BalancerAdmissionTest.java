@@ -17,7 +17,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
-import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.memory.RegisteredBudgets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

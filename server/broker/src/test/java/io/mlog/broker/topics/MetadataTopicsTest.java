@@ -19,7 +19,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
-import io.mlog.services.NewTopic;
+import io.mlog.services.topics.NewTopic;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;

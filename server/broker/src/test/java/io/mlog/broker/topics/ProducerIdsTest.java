@@ -7,7 +7,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.ProducerIdRange;
-import io.mlog.services.ProducerIdentity;
+import io.mlog.services.transactions.ProducerIdentity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

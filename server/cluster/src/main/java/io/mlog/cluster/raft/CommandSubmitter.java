@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandSubmitter {
     /** {@code Retry} is not used, because this module cannot depend on services. */
-private static final int RETRY_MS = 10;
+    private static final int RETRY_MS = 10;
 
     private final int maxPending;
     private final int timeoutMs;

@@ -33,6 +33,7 @@ final class Forwarder {
     /** How often a batch is resent after its connection failed. */
     private static final int MAX_RESENDS = 5;
 
+    /** {@code Retry} is not used, because this module cannot depend on services. */
     private static final int RESEND_BACKOFF_MS = 20;
 
     private final Found.There leader;
@@ -148,7 +149,8 @@ final class Forwarder {
             replied(batch, client.submit(leader.peer(), forwarded));
         } catch (NotSentException e) {
             leaders.forget(leader);
-            returnToSubmitter(batch, "%s cannot be reached: %s".formatted(leader.peer(), e.getMessage()));
+            returnToSubmitter(
+                    batch, "%s cannot be reached: %s".formatted(leader.peer(), e.getMessage()));
         } catch (IOException e) {
             LOG.debug("no response to the commands forwarded to {}", leader.peer(), e);
             // A node that is not a member yet learns of a new leader only by querying again.

@@ -194,7 +194,8 @@ final class MetadataStateMachine extends BaseStateMachine {
             if (transaction.getStateMachineContext() instanceof Proposal proposal) {
                 proposal.applied(entry.getIndex(), result);
             }
-            events.commandApplied(ClientInvocationId.valueOf(entry.getStateMachineLogEntry()), result);
+            events.commandApplied(
+                    ClientInvocationId.valueOf(entry.getStateMachineLogEntry()), result);
             events.advanced(getLastAppliedTermIndex());
             machine.takeDueComparison().ifPresent(events::comparisonDue);
             if (recordsSinceSnapshot >= RECORDS_BETWEEN_SNAPSHOTS) {

@@ -106,7 +106,8 @@ final class Proposals {
     }
 
     private String tooMany() {
-        return "too many metadata changes are pending (the limit is %d); try again".formatted(maxPending);
+        return "too many metadata changes are pending (the limit is %d); try again"
+                .formatted(maxPending);
     }
 
     private void submitToRatis(ClientInvocationId id, ByteString command, Proposal proposal) {

@@ -381,14 +381,17 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         Optional<PeerId> successor =
                 view.voters().stream()
                         .filter(voter -> !voter.id().equals(settings.self()))
-                        .filter(voter -> voter.silentMs().orElse(LEADERSHIP_TRANSFER_MS) < LEADERSHIP_TRANSFER_MS)
+                        .filter(voter ->
+                                voter.silentMs().orElse(LEADERSHIP_TRANSFER_MS)
+                                        < LEADERSHIP_TRANSFER_MS)
                         .max(Comparator.comparingLong(voter -> voter.matchIndex().orElse(-1)))
                         .map(QuorumMember::id);
         if (successor.isEmpty()) {
             return;
         }
         try {
-            quorum.transferLeadership(successor.get()).get(LEADERSHIP_TRANSFER_MS, TimeUnit.MILLISECONDS);
+            quorum.transferLeadership(successor.get())
+                    .get(LEADERSHIP_TRANSFER_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info(
                     "the controller role was not transferred to {}: {}",

@@ -241,7 +241,8 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     }
 
     /** While the broker starts, a call to an overruled log fails so that it is repeated. */
-    private <T> CompletableFuture<T> callCurrent(Function<MetadataLogInstance, CompletableFuture<T>> call) {
+    private <T> CompletableFuture<T> callCurrent(
+            Function<MetadataLogInstance, CompletableFuture<T>> call) {
         MetadataLogInstance instance = current;
         if (!listeners.isEmpty()) {
             return call.apply(instance);

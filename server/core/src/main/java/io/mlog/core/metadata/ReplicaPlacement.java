@@ -83,7 +83,9 @@ final class ReplicaPlacement {
                                     replicas,
                                     maxReplicationFactor(),
                                     Plural.of(live.size(), "broker"),
-                                    offline.isEmpty() ? "" : " and " + offline.size() + " offline"));
+                                    offline.isEmpty()
+                                            ? ""
+                                            : " and " + offline.size() + " offline"));
         }
         if (image.level() >= MetadataLevel.BALANCING) {
             return new EvenPlacement(image, existing, start).place(partitions, replicas);

@@ -86,7 +86,10 @@ final class TopicConfigDecider {
     }
 
     private static Decision change(
-            MetadataImage image, TopicImage topic, Map<String, String> requested, boolean setsMinIsr) {
+            MetadataImage image,
+            TopicImage topic,
+            Map<String, String> requested,
+            boolean setsMinIsr) {
         Map<String, String> before = new TreeMap<>(topic.configs());
         // Removing the topic's cleanup.policy=compact must not enable deletion while the default
         // policy is compact.

@@ -86,7 +86,9 @@ final class TopicDecider {
                         || image.defaultsInEffect()
                                 .of(TopicConfigs.MIN_INSYNC_REPLICAS)
                                 .isPresent();
-        if (image.level() < MetadataLevel.WRITABLE_AT_ONCE || configured || isInternal(image, topic)) {
+        if (image.level() < MetadataLevel.WRITABLE_AT_ONCE
+                || configured
+                || isInternal(image, topic)) {
             return configs;
         }
         int live = Integer.MAX_VALUE;
@@ -154,7 +156,12 @@ final class TopicDecider {
         }
         List<MetadataRecord> records = new ArrayList<>(added);
         addPartitionRecords(
-                image, topic.name(), currentCount, replicas, !command.assignments().isEmpty(), records);
+                image,
+                topic.name(),
+                currentCount,
+                replicas,
+                !command.assignments().isEmpty(),
+                records);
         return Decision.acceptTopic(topic.name(), records);
     }
 

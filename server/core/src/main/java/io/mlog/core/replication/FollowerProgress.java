@@ -224,8 +224,7 @@ final class FollowerProgress {
 
     /** Whether the follower should be in the ISR. */
     boolean qualifiesForIsr(long joinOffset, long joinLogStart, IsrLimits limits, long nowMs) {
-        boolean keepsUp =
-                nowMs - lastCaughtUpMs <= limits.lagTimeMs() && !isStalled(limits, nowMs);
+        boolean keepsUp = nowMs - lastCaughtUpMs <= limits.lagTimeMs() && !isStalled(limits, nowMs);
         return brokerEpoch != NO_BROKER_EPOCH
                 && keepsUp
                 && (committed || (hasReached(joinOffset) && logStartOffset >= joinLogStart));

@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
  * each follower, advances the high watermark (R1, R2), and decides which ISR to propose (R4). The
  * rule numbers refer to {@code docs/internals/replication.md}.
  *
- * <p>Events arrive through {@link #updateLocalLog}, {@link #fetched}, {@link #changed} and {@link #tick}.
- * The caller then reads the high watermark and takes the {@link #proposal}. The leader learns the
- * outcome of a proposal only from {@link #changed}: an image with a higher partition epoch ends
- * every proposal of a lower epoch. A rejection or a timeout ends no proposal, because the command
- * may still be applied.
+ * <p>Events arrive through {@link #updateLocalLog}, {@link #fetched}, {@link #changed} and {@link
+ * #tick}. The caller then reads the high watermark and takes the {@link #proposal}. The leader
+ * learns the outcome of a proposal only from {@link #changed}: an image with a higher partition
+ * epoch ends every proposal of a lower epoch. A rejection or a timeout ends no proposal, because
+ * the command may still be applied.
  *
  * <p>Guarded by the partition's lock. Allocates nothing unless there is an ISR change to propose.
  */
 public final class LeaderState {
-    /** A proposal is sent again if no image has ended it within this time. {@code Retry} is not used, because core cannot depend on services. */
+    /**
+     * A proposal is sent again if no image has ended it within this time. {@code Retry} is not
+     * used, because core cannot depend on services.
+     */
     private static final long PROPOSAL_RETRY_MS = 1000;
 
     private final IsrMember self;
@@ -318,7 +321,8 @@ public final class LeaderState {
         for (FollowerProgress each : followers) {
             each.endIdle();
             Long brokerEpoch = newer.liveBoots().get(each.brokerId());
-            each.updateBrokerEpoch(brokerEpoch == null ? FollowerProgress.NO_BROKER_EPOCH : brokerEpoch, now);
+            each.updateBrokerEpoch(
+                    brokerEpoch == null ? FollowerProgress.NO_BROKER_EPOCH : brokerEpoch, now);
             if (newPartitionEpoch) {
                 each.committed(
                         newer.isr().contains(each.brokerId()),
@@ -371,7 +375,8 @@ public final class LeaderState {
     }
 
     private void resign(long now) {
-        if (now >= earliestResignationMs && (!proposalOpen || now - proposedMs >= PROPOSAL_RETRY_MS)) {
+        if (now >= earliestResignationMs
+                && (!proposalOpen || now - proposedMs >= PROPOSAL_RETRY_MS)) {
             proposalOpen = true;
             proposedMs = now;
             toSend = view.resignation();
@@ -396,7 +401,9 @@ public final class LeaderState {
         // at least min ISR members.
         matchesCommitted &= view.eligible().isEmpty() || inSync < view.minIsr();
         boolean due =
-                proposalOpen ? !matchesProposed || now - proposedMs >= PROPOSAL_RETRY_MS : !matchesCommitted;
+                proposalOpen
+                        ? !matchesProposed || now - proposedMs >= PROPOSAL_RETRY_MS
+                        : !matchesCommitted;
         if (due) {
             propose(now);
         }
@@ -409,7 +416,8 @@ public final class LeaderState {
      */
     private boolean belongsInIsr(FollowerProgress follower, long now) {
         return (qualifies(follower, now) && !isExcludedForSlowDisk(follower, now))
-                || (follower.catchesUp(safeOffset, limits, now) && qualifiedCount(now) < view.minIsr())
+                || (follower.catchesUp(safeOffset, limits, now)
+                        && qualifiedCount(now) < view.minIsr())
                 || (follower.isLiveMember() && isIsolated(limits.lagTimeMs() / 2, now));
     }
 

@@ -5,7 +5,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
-import io.mlog.services.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog;
 import java.util.Optional;
 
 /** The partitions of {@code __consumer_offsets} among those that this broker hosts. */

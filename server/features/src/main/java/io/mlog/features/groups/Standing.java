@@ -1,7 +1,7 @@
 package io.mlog.features.groups;
 
-import io.mlog.services.Timer;
-import io.mlog.services.TopicService;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.topics.TopicService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -1,7 +1,7 @@
 package io.mlog.features.history;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.HistoryService;
+import io.mlog.services.cluster.HistoryService;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

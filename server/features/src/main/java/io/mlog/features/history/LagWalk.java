@@ -9,7 +9,7 @@ import io.mlog.model.ReplayGroups;
 import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.PartitionOffset;
-import io.mlog.services.GroupListing;
+import io.mlog.services.groups.GroupListing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

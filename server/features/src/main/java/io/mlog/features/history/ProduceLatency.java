@@ -3,7 +3,7 @@ package io.mlog.features.history;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.RequestStats;
 import io.mlog.metrics.Samples;
-import io.mlog.services.HistoryService.Period;
+import io.mlog.services.cluster.HistoryService.Period;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.mlog.features.history;
 
 import io.mlog.protocol.DescribeHistory;
-import io.mlog.services.HistoryService.Line;
-import io.mlog.services.HistoryService.Period;
-import io.mlog.services.HistoryService.Timeline;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.cluster.HistoryService.Line;
+import io.mlog.services.cluster.HistoryService.Period;
+import io.mlog.services.cluster.HistoryService.Timeline;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

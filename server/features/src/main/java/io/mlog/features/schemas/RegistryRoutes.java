@@ -2,12 +2,12 @@ package io.mlog.features.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.services.Http.Request;
-import io.mlog.services.Http.Response;
-import io.mlog.services.HttpRoutes;
-import io.mlog.services.RegistryApi;
-import io.mlog.services.RequestUri;
-import io.mlog.services.Workers;
+import io.mlog.services.http.Http.Request;
+import io.mlog.services.http.Http.Response;
+import io.mlog.services.http.HttpRoutes;
+import io.mlog.services.http.RequestUri;
+import io.mlog.services.runtime.Workers;
+import io.mlog.services.schemas.RegistryApi;
 import io.mlog.services.text.JsonText;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;

@@ -5,13 +5,13 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.schemas.state.HighestIds;
-import io.mlog.tiering.restore.RestoreContext;
+import io.mlog.services.remote.SchemaIdScan;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the record batches of a restore and the registry's {@link HighestIds}. */
-public final class RestoredSchemaIds implements RestoreContext.SchemaIds {
+public final class RestoredSchemaIds implements SchemaIdScan {
     private static final int MAX_BATCH_BYTES = 16 << 20;
 
     private final HighestIds ids = new HighestIds();

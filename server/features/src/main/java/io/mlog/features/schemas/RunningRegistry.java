@@ -3,9 +3,9 @@ package io.mlog.features.schemas;
 import io.mlog.features.FeatureContext;
 import io.mlog.schemas.SchemaRegistry;
 import io.mlog.schemas.log.Worker;
-import io.mlog.services.Caller;
-import io.mlog.services.GroupService;
-import io.mlog.services.Workers.OnFailure;
+import io.mlog.services.groups.GroupService;
+import io.mlog.services.runtime.Workers.OnFailure;
+import io.mlog.services.security.Caller;
 import java.util.concurrent.ExecutorService;
 
 /** The schema registry with its threads. */

@@ -10,7 +10,7 @@ import io.mlog.protocol.ListDeletedTopics.Discard;
 import io.mlog.protocol.ListDeletedTopics.Entry;
 import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles.Total;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

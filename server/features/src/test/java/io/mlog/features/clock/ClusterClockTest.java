@@ -16,7 +16,7 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeClock;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;

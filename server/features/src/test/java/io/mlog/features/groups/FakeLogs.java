@@ -1,9 +1,9 @@
 package io.mlog.features.groups;
 
 import io.mlog.groups.CoordinatorLogs;
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.CoordinatorLog.Registration;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.coordinator.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog.Registration;
+import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

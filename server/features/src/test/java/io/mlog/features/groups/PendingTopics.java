@@ -6,7 +6,7 @@ import io.mlog.fixtures.FakeTopics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
-import io.mlog.services.NewTopic;
+import io.mlog.services.topics.NewTopic;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

@@ -3,9 +3,9 @@ package io.mlog.features.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.services.HistoryService.Period;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.cluster.HistoryService.Period;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

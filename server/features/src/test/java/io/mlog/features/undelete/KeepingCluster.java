@@ -23,7 +23,7 @@ import io.mlog.protocol.ChangeKeptFiles;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.SurveyKeptFiles;
-import io.mlog.services.KeptFiles;
+import io.mlog.services.topics.KeptFiles;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mlog.groups.api;
 
 import io.mlog.groups.OffsetsTopic;
-import io.mlog.services.GroupRequest;
+import io.mlog.services.groups.GroupRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.mlog.groups.coordinator;
 
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.model.Operation;
-import io.mlog.services.AuthorizedOperations;
-import io.mlog.services.GroupListing;
+import io.mlog.services.groups.GroupListing;
+import io.mlog.services.security.AuthorizedOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.mlog.groups.coordinator;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.RegistryAccess;
+import io.mlog.services.topics.RegistryAccess;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;

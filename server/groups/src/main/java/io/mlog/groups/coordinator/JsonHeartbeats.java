@@ -1,8 +1,8 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.GroupHeartbeat;
-import io.mlog.services.GroupMembership;
+import io.mlog.services.groups.GroupHeartbeat;
+import io.mlog.services.groups.GroupMembership;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

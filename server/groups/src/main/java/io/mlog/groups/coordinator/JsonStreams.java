@@ -1,8 +1,8 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.GroupDescription;
-import io.mlog.services.GroupListing;
+import io.mlog.services.groups.GroupDescription;
+import io.mlog.services.groups.GroupListing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.groups.memory.SharePartitions;
-import io.mlog.services.ShareService;
+import io.mlog.services.shares.ShareService;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicName;
-import io.mlog.services.GroupCaller;
+import io.mlog.services.groups.GroupCaller;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;

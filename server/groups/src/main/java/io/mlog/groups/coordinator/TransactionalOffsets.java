@@ -4,7 +4,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
-import io.mlog.services.MarkerCommand;
+import io.mlog.services.transactions.MarkerCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

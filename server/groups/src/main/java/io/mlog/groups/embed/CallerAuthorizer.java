@@ -2,7 +2,7 @@ package io.mlog.groups.embed;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package io.mlog.groups.embed;
 
-import io.mlog.services.PartitionLoad;
+import io.mlog.services.coordinator.PartitionLoad;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;

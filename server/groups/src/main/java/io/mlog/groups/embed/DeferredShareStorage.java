@@ -2,7 +2,7 @@ package io.mlog.groups.embed;
 
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

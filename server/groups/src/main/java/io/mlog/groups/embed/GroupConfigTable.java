@@ -3,7 +3,7 @@ package io.mlog.groups.embed;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.ConfigEntry;
+import io.mlog.services.topics.ConfigEntry;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.mlog.groups.embed;
 
-import io.mlog.services.Workers;
+import io.mlog.services.runtime.Workers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.CoordinatorLogs;
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.PartitionLoad;
-import io.mlog.services.TopicLoads;
+import io.mlog.services.coordinator.CoordinatorLog;
+import io.mlog.services.coordinator.PartitionLoad;
+import io.mlog.services.coordinator.TopicLoads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.mlog.groups.embed;
 
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.model.MlogException;
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.coordinator.CoordinatorLog;
+import io.mlog.services.records.ProduceCommand;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,6 @@
 package io.mlog.groups.embed;
 
-import io.mlog.services.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

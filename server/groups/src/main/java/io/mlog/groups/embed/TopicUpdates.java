@@ -1,7 +1,7 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.GroupTopics;
-import io.mlog.services.Workers;
+import io.mlog.services.runtime.Workers;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;

@@ -6,7 +6,7 @@ import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,8 +1,8 @@
 package io.mlog.groups.journal;
 
 import io.mlog.model.Plural;
-import io.mlog.services.GroupEvent;
-import io.mlog.services.GroupEvent.Kind;
+import io.mlog.services.groups.GroupEvent;
+import io.mlog.services.groups.GroupEvent.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

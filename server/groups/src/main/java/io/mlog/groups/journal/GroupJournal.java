@@ -1,7 +1,7 @@
 package io.mlog.groups.journal;
 
 import io.mlog.groups.OffsetsTopic;
-import io.mlog.services.GroupEvent;
+import io.mlog.services.groups.GroupEvent;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.mlog.groups.journal;
 
-import io.mlog.services.CommittedOffset;
+import io.mlog.services.groups.CommittedOffset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

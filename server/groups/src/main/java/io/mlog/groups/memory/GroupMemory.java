@@ -2,8 +2,8 @@ package io.mlog.groups.memory;
 
 import io.mlog.groups.GroupUsage;
 import io.mlog.groups.OffsetsTopic;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.mlog.groups.memory;
 
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.UserParts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

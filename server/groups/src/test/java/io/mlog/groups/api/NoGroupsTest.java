@@ -2,8 +2,8 @@ package io.mlog.groups.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.GroupCaller;
-import io.mlog.services.GroupRequest;
+import io.mlog.services.groups.GroupCaller;
+import io.mlog.services.groups.GroupRequest;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

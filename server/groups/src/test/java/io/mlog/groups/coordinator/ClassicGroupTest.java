@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.groups.coordinator.ClassicMember.Part;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.GroupDescription;
+import io.mlog.services.groups.GroupDescription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;

@@ -1,8 +1,8 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.groups.TopicCreation;
-import io.mlog.services.GroupCaller;
-import io.mlog.services.NewTopic;
+import io.mlog.services.groups.GroupCaller;
+import io.mlog.services.topics.NewTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

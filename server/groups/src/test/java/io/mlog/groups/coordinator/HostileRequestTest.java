@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.GroupRequest;
+import io.mlog.services.groups.GroupRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.coordinator.ClassicMember.Part;
 import io.mlog.model.TopicId;
-import io.mlog.services.GroupEvent;
+import io.mlog.services.groups.GroupEvent;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;

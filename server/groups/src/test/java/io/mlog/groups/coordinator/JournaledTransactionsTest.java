@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.CommittedOffset;
-import io.mlog.services.MarkerCommand;
+import io.mlog.services.groups.CommittedOffset;
+import io.mlog.services.transactions.MarkerCommand;
 import java.util.List;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;

@@ -9,7 +9,7 @@ import org.apache.kafka.server.util.timer.TimerTaskEntry;
 import org.jspecify.annotations.Nullable;
 
 /** A clock and a timer that move when a test says so; what is due runs on the test's thread. */
-final class ManualTime implements Time, Timer, io.mlog.services.Timer {
+final class ManualTime implements Time, Timer, io.mlog.services.runtime.Timer {
     private final PriorityQueue<TimerTaskEntry> waiting =
             new PriorityQueue<>(
                     Comparator.comparingLong((TimerTaskEntry task) -> task.expirationMs));

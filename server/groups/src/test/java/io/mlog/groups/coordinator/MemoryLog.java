@@ -2,9 +2,9 @@ package io.mlog.groups.coordinator;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.CoordinatorLog.Registration;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.coordinator.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog.Registration;
+import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

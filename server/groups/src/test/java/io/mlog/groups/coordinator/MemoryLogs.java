@@ -2,7 +2,7 @@ package io.mlog.groups.coordinator;
 
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.OffsetsTopic;
-import io.mlog.services.CoordinatorLog;
+import io.mlog.services.coordinator.CoordinatorLog;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -3,8 +3,8 @@ package io.mlog.groups.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.CommittedOffset;
-import io.mlog.services.GroupCommit;
+import io.mlog.services.groups.CommittedOffset;
+import io.mlog.services.groups.GroupCommit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -9,7 +9,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.CommittedOffset;
+import io.mlog.services.groups.CommittedOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;

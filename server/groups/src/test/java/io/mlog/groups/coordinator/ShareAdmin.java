@@ -1,8 +1,8 @@
 package io.mlog.groups.coordinator;
 
-import io.mlog.services.Caller;
-import io.mlog.services.GroupCaller;
-import io.mlog.services.GroupRequest;
+import io.mlog.services.groups.GroupCaller;
+import io.mlog.services.groups.GroupRequest;
+import io.mlog.services.security.Caller;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;

@@ -3,9 +3,9 @@ package io.mlog.groups.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.groups.OffsetsTopic;
-import io.mlog.services.CommittedOffset;
-import io.mlog.services.GroupEvent;
-import io.mlog.services.GroupEvent.Kind;
+import io.mlog.services.groups.CommittedOffset;
+import io.mlog.services.groups.GroupEvent;
+import io.mlog.services.groups.GroupEvent.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.mlog.kafka.admin;
 
-import io.mlog.services.ConfigEntry;
+import io.mlog.services.topics.ConfigEntry;
 
 /** Kafka's numbers for the source and the type of a configuration value. */
 final class ConfigCodes {

@@ -13,7 +13,7 @@ import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.PlacementService;
+import io.mlog.services.cluster.PlacementService;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ElectLeadersResponseData;

@@ -9,7 +9,7 @@ import io.mlog.kafka.api.Call;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.TopicService;
+import io.mlog.services.topics.TopicService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.mlog.kafka.records;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.kafka.api.Call;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.lang.ref.WeakReference;
 import org.apache.kafka.common.message.FetchRequestData;
 

@@ -5,11 +5,11 @@ import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.BrokerAddresses;
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.KafkaLimits;
-import io.mlog.services.BrokerService;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.RecordService;
-import io.mlog.services.ReplicaService;
-import io.mlog.services.TopicService;
+import io.mlog.services.cluster.BrokerService;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.replication.ReplicaService;
+import io.mlog.services.topics.TopicService;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -77,7 +77,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     }
 
     private void serve(FetchPlan.Served plan, FetchRequestData request, Call call) {
-        FetchResponseBuilder response = new FetchResponseBuilder(plan, topics, readReplicas, addresses, call);
+        FetchResponseBuilder response =
+                new FetchResponseBuilder(plan, topics, readReplicas, addresses, call);
         FetchCommand command = response.command(request, limits);
         if (response.isComplete()) {
             response.send();

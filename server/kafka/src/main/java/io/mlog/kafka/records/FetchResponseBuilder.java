@@ -16,13 +16,13 @@ import io.mlog.model.QuotaKey;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.RecordsSlice;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.FetchMarks;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.RecordService;
-import io.mlog.services.TopicService;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.FetchMarks;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.topics.TopicService;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
@@ -101,7 +101,8 @@ final class FetchResponseBuilder {
         switch (plan) {
             case FetchPlan.Sessionless whole ->
                     whole.requests()
-                            .forEach(requested -> admit(requested, request.rackId(), image, toRead));
+                            .forEach(
+                                    requested -> admit(requested, request.rackId(), image, toRead));
             case FetchPlan.InSession inSession ->
                     begin(inSession.session(), request, image, toRead);
             case FetchPlan.Implicit implicit ->
@@ -287,7 +288,8 @@ final class FetchResponseBuilder {
         }
         for (SessionPartition each : listed) {
             PartitionData entry = fresh.get(each);
-            addToResponse(each.asked(), entry == null ? each.unchanged(entry(each.asked())) : entry);
+            addToResponse(
+                    each.asked(), entry == null ? each.unchanged(entry(each.asked())) : entry);
         }
     }
 

@@ -2,7 +2,7 @@ package io.mlog.kafka.records;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.kafka.api.Call;
-import io.mlog.services.FetchMarks;
+import io.mlog.services.records.FetchMarks;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.mlog.kafka.records;
 
 import io.mlog.kafka.api.KafkaConnection;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.UserParts;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -184,7 +184,8 @@ public final class FetchSessions {
         if (session.nextEpoch() != epoch) {
             return new FetchPlan.Rejected(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
-        return continueSession(session, requests, PartitionFetchRequest.forgotten(request), connection);
+        return continueSession(
+                session, requests, PartitionFetchRequest.forgotten(request), connection);
     }
 
     private FetchPlan withoutSession(

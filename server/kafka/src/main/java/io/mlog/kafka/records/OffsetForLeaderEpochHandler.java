@@ -10,7 +10,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.RecordService;
+import io.mlog.services.records.RecordService;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;

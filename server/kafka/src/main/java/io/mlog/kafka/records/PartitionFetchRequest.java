@@ -2,7 +2,7 @@ package io.mlog.kafka.records;
 
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand.PartitionFetch;
+import io.mlog.services.records.PartitionFetch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

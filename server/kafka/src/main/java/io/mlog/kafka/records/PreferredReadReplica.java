@@ -3,12 +3,11 @@ package io.mlog.kafka.records;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.services.BrokerService;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.RecordService;
-import io.mlog.services.TopicService;
+import io.mlog.services.cluster.BrokerService;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.topics.TopicService;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -57,7 +56,7 @@ final class PreferredReadReplica {
     }
 
     private static boolean isEpoch(int asked, PartitionImage partition) {
-        return asked == FetchCommand.NO_EPOCH || asked == partition.leaderEpoch();
+        return asked == PartitionFetch.NO_EPOCH || asked == partition.leaderEpoch();
     }
 
     private static boolean standsIn(MetadataImage image, int brokerId, String rack) {

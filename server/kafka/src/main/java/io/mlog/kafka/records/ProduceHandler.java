@@ -6,9 +6,9 @@ import io.mlog.kafka.api.BrokerAddresses;
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.RequestBeginning;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.RecordService;
-import io.mlog.services.TopicService;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.RecordService;
+import io.mlog.services.topics.TopicService;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -88,7 +88,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             LegacyProduce.refuse(request, call);
             return;
         }
-        ProduceResponseBuilder response = new ProduceResponseBuilder(request.acks(), topics, addresses, call);
+        ProduceResponseBuilder response =
+                new ProduceResponseBuilder(request.acks(), topics, addresses, call);
         if (response.awaitsLeadership(request) && call.connection().postpone(LEADERSHIP_WAIT_MS)) {
             return;
         }

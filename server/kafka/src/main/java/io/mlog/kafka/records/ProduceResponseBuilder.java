@@ -15,11 +15,11 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.PartitionProduced;
-import io.mlog.services.ProduceCommand;
-import io.mlog.services.ProduceCommand.PartitionBatches;
-import io.mlog.services.TopicService;
+import io.mlog.services.records.PartitionProduced;
+import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.records.ProduceCommand.PartitionBatches;
 import io.mlog.services.text.Redaction;
+import io.mlog.services.topics.TopicService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +100,9 @@ final class ProduceResponseBuilder {
                             .setPartitionResponses(partitions));
             Optional<String> name = name(topic);
             Optional<Refusal> topicError =
-                    requestError.isPresent() || name.isEmpty() ? requestError : authorize(name.get());
+                    requestError.isPresent() || name.isEmpty()
+                            ? requestError
+                            : authorize(name.get());
             long bytesBefore = sizeBytes;
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionProduceResponse entry =

@@ -1,8 +1,8 @@
 package io.mlog.kafka.records;
 
-import io.mlog.services.FetchCommand.PartitionFetch;
-import io.mlog.services.FetchMarks;
-import io.mlog.services.WatchedPartition;
+import io.mlog.services.records.FetchMarks;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.WatchedPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 

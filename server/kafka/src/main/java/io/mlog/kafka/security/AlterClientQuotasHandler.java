@@ -10,7 +10,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

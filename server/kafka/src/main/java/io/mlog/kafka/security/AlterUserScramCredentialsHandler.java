@@ -11,7 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ScramMechanism;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.model.Operation;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import java.util.List;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;

@@ -10,7 +10,7 @@ import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Operation;
 import io.mlog.model.Plural;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

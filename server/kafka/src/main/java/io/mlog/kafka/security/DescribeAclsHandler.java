@@ -5,7 +5,7 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.model.Operation;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DescribeAclsRequestData;

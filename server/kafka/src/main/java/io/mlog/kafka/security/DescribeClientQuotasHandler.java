@@ -7,7 +7,7 @@ import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.Operation;
-import io.mlog.services.SecurityService;
+import io.mlog.services.security.SecurityService;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

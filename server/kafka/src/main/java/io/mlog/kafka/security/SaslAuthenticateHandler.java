@@ -8,7 +8,7 @@ import io.mlog.kafka.api.Refusal;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Login;
+import io.mlog.services.security.Login;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;

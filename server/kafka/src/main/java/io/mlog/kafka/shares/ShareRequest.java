@@ -2,7 +2,7 @@ package io.mlog.kafka.shares;
 
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.FieldReader;
-import io.mlog.services.Acknowledgement;
+import io.mlog.services.shares.Acknowledgement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

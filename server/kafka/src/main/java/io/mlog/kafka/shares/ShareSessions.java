@@ -2,9 +2,9 @@ package io.mlog.kafka.shares;
 
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.shares.ShareRequest.PartitionKey;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.memory.UserParts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

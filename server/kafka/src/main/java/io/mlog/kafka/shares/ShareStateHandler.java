@@ -4,7 +4,7 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.model.MlogException;
-import io.mlog.services.ShareService;
+import io.mlog.services.shares.ShareService;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

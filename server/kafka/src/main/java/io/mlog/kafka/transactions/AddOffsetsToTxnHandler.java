@@ -6,7 +6,7 @@ import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.TransactionService;
+import io.mlog.services.transactions.TransactionService;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;

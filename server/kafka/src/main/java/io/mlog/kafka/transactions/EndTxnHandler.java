@@ -8,7 +8,7 @@ import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
-import io.mlog.services.TransactionService;
+import io.mlog.services.transactions.TransactionService;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;

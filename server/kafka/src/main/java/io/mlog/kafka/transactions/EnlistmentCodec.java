@@ -3,7 +3,7 @@ package io.mlog.kafka.transactions;
 import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.kafka.api.PeerFrame;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Enlistment;
+import io.mlog.services.transactions.Enlistment;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;

@@ -4,7 +4,7 @@ import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.kafka.api.PeerFrame;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.MarkerCommand;
+import io.mlog.services.transactions.MarkerCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

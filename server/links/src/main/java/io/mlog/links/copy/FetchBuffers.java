@@ -1,7 +1,7 @@
 package io.mlog.links.copy;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.nio.ByteBuffer;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;

@@ -3,7 +3,7 @@ package io.mlog.links.copy;
 import io.mlog.core.links.CopyRules;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.partitions.LinkPosition;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.FetchRequest;

@@ -14,7 +14,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

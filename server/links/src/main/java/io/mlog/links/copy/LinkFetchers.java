@@ -11,7 +11,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeLinkedPartitions;
 import io.mlog.services.Feature;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,8 +2,8 @@ package io.mlog.links.copy;
 
 import io.mlog.model.MlogException;
 import io.mlog.records.Room;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.WorkMemory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.memory.MemoryPool;

@@ -2,8 +2,8 @@ package io.mlog.links.copy;
 
 import io.mlog.features.FeatureContext;
 import io.mlog.links.source.Source;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.Retry;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.runtime.Retry;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -12,7 +12,7 @@ import io.mlog.links.source.Sources;
 import io.mlog.links.sync.SourceGroups;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

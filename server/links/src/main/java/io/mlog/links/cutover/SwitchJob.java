@@ -9,7 +9,7 @@ import io.mlog.protocol.SwitchLink.Action;
 import io.mlog.protocol.SwitchLink.Phase;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

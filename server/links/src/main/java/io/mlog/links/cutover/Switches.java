@@ -14,7 +14,7 @@ import io.mlog.protocol.SwitchLink.Action;
 import io.mlog.protocol.SwitchLink.Kind;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
-import io.mlog.services.Workers;
+import io.mlog.services.runtime.Workers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

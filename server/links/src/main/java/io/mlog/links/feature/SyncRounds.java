@@ -5,7 +5,7 @@ import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.links.LinkTask;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

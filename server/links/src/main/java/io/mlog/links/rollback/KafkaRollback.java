@@ -22,7 +22,7 @@ import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
 import io.mlog.protocol.SwitchLink.Change;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.WorkMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.SwitchLink;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.WorkMemory;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -15,7 +15,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.WorkMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

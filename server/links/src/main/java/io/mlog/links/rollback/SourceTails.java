@@ -12,7 +12,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
 import io.mlog.protocol.ReverseLink;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.WorkMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.tls.SystemTrust;
 import io.mlog.records.Room;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.time.Duration;

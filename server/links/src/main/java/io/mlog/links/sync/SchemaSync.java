@@ -13,8 +13,8 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsCheck;
-import io.mlog.services.CommittedReader;
-import io.mlog.services.WorkMemory;
+import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.records.CommittedReader;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 

@@ -1,7 +1,7 @@
 package io.mlog.links.verify;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.Arrays;
 import java.util.OptionalLong;
 

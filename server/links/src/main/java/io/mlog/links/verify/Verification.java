@@ -9,7 +9,7 @@ import io.mlog.links.sync.SourceBrokers;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.VerifyLink;
-import io.mlog.services.BrokerService;
+import io.mlog.services.cluster.BrokerService;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
 import io.mlog.model.HostPort;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;

@@ -9,7 +9,7 @@ import io.mlog.protocol.JsonErrors;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.Subject;
-import io.mlog.services.RequestUri;
+import io.mlog.services.http.RequestUri;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

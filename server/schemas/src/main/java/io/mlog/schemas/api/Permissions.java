@@ -9,7 +9,7 @@ import io.mlog.schemas.state.RegistryState;
 import io.mlog.schemas.state.StoredSchema;
 import io.mlog.schemas.state.Subject;
 import io.mlog.schemas.state.Version;
-import io.mlog.services.Caller;
+import io.mlog.services.security.Caller;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.mlog.schemas.api;
 
 import io.mlog.schemas.state.Version;
-import io.mlog.services.Turns;
+import io.mlog.services.runtime.Turns;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;

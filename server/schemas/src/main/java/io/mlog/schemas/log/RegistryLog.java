@@ -4,7 +4,7 @@ import io.mlog.model.TopicId;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
-import io.mlog.services.RegistryApi;
+import io.mlog.services.schemas.RegistryApi;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

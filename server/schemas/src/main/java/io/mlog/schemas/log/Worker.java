@@ -1,8 +1,8 @@
 package io.mlog.schemas.log;
 
 import io.mlog.model.MlogException;
-import io.mlog.services.Timer;
-import io.mlog.services.Turns;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.runtime.Turns;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

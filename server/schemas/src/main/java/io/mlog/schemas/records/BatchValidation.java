@@ -13,7 +13,7 @@ import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.Room;
-import io.mlog.services.ValueValidation;
+import io.mlog.services.records.ValueValidation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.mlog.schemas.state;
 
 import io.mlog.protocol.Bytes;
 import io.mlog.schemas.state.RegistryException.Code;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.mlog.schemas.state;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.mlog.shares.cluster;
 
 import io.mlog.model.MlogException;
-import io.mlog.services.OffsetWanted;
+import io.mlog.services.records.OffsetWanted;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

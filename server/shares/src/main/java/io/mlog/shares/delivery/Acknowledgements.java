@@ -2,7 +2,7 @@ package io.mlog.shares.delivery;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.Acknowledgement;
+import io.mlog.services.shares.Acknowledgement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

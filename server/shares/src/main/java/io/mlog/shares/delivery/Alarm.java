@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs an action on the owner at a time that can be changed. Used by the owner thread. */

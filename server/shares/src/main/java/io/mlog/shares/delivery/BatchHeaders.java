@@ -3,7 +3,7 @@ package io.mlog.shares.delivery;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.records.RecordsSlice;
-import io.mlog.services.PartitionFetched;
+import io.mlog.services.records.PartitionFetched;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.state.StateStore;

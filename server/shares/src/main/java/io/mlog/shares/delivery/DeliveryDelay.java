@@ -2,7 +2,7 @@ package io.mlog.shares.delivery;
 
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.model.OffsetGap;
-import io.mlog.services.OffsetWanted;
+import io.mlog.services.records.OffsetWanted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -3,12 +3,13 @@ package io.mlog.shares.delivery;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.AcquiredRecords;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
-import io.mlog.services.PartitionFetched;
-import io.mlog.services.ShareFetchCommand;
-import io.mlog.services.WaitingFetch;
+import io.mlog.services.records.FetchCommand;
+import io.mlog.services.records.Isolation;
+import io.mlog.services.records.PartitionFetch;
+import io.mlog.services.records.PartitionFetched;
+import io.mlog.services.records.WaitingFetch;
+import io.mlog.services.shares.AcquiredRecords;
+import io.mlog.services.shares.ShareFetchCommand;
 import io.mlog.shares.state.StateException;
 import io.mlog.shares.state.StateRequests;
 import java.io.IOException;
@@ -230,7 +231,7 @@ final class GroupPartition {
     private WaitingFetch fetch(
             long offset, int maxBytes, int maxWaitMs, Consumer<PartitionFetched> done) {
         var wanted =
-                new FetchCommand.PartitionFetch(
+                new PartitionFetch(
                         lead.partition(), lead.key().topic(), offset, maxBytes, lead.leaderEpoch());
         return context.broker()
                 .records()

@@ -4,7 +4,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.groups.embed.OwnGroupConfigs;
-import io.mlog.services.Isolation;
+import io.mlog.services.records.Isolation;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.coordinator.group.GroupConfig;

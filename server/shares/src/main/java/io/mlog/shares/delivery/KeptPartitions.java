@@ -1,8 +1,8 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.MemoryKind;
-import io.mlog.services.ShareFetchCommand;
-import io.mlog.services.Timer;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.shares.ShareFetchCommand;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.mlog.shares.delivery;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.LogSummary;
-import io.mlog.services.UserParts;
+import io.mlog.services.memory.UserParts;
+import io.mlog.services.records.LogSummary;
 import io.mlog.shares.delivery.RecordStates.Validity;
 import io.mlog.shares.state.StateKey;
 import java.util.Comparator;

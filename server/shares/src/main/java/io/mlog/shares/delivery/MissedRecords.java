@@ -5,7 +5,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
-import io.mlog.services.FindingReport;
+import io.mlog.services.cluster.FindingReport;
 import io.mlog.shares.cluster.ShareContext;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
 import org.apache.kafka.server.share.persister.PersisterStateBatch;
 
 /**

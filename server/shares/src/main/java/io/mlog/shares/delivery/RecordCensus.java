@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.DeliveryStatus.Unfinished;
+import io.mlog.services.shares.DeliveryStatus.Unfinished;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 
 /**
  * The time that a group's records wait after a failed delivery.

@@ -2,9 +2,9 @@ package io.mlog.shares.delivery;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.OffsetFound;
-import io.mlog.services.OffsetWanted;
-import io.mlog.services.Retry;
+import io.mlog.services.records.OffsetFound;
+import io.mlog.services.records.OffsetWanted;
+import io.mlog.services.runtime.Retry;
 import io.mlog.shares.state.StateException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData.PartitionResult;

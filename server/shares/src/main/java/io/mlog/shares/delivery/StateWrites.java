@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import io.mlog.shares.state.StateException;
 import io.mlog.shares.state.StateKey;
 import java.util.ArrayList;

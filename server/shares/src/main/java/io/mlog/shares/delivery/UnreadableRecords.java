@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.Acknowledgement;
+import io.mlog.services.shares.Acknowledgement;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;

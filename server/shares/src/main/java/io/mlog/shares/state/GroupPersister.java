@@ -1,7 +1,7 @@
 package io.mlog.shares.state;
 
-import io.mlog.services.Retry;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Retry;
+import io.mlog.services.runtime.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

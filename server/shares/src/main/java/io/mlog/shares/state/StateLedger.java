@@ -1,8 +1,8 @@
 package io.mlog.shares.state;
 
 import io.mlog.model.TopicId;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;

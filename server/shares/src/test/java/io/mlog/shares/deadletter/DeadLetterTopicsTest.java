@@ -9,7 +9,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.records.ProduceCommand;
 import io.mlog.shares.Steps;
 import io.mlog.shares.TestBroker;
 import io.mlog.shares.TestLog;

@@ -1,7 +1,7 @@
 package io.mlog.shares.delivery;
 
 import static io.mlog.groups.embed.OwnGroupConfigs.DELIVERY_DELAY;
-import static io.mlog.services.Acknowledgement.RELEASE;
+import static io.mlog.services.shares.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;

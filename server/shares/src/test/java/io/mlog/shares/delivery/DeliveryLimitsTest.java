@@ -1,15 +1,15 @@
 package io.mlog.shares.delivery;
 
-import static io.mlog.services.Acknowledgement.ACCEPT;
-import static io.mlog.services.Acknowledgement.GAP;
-import static io.mlog.services.Acknowledgement.REJECT;
-import static io.mlog.services.Acknowledgement.RELEASE;
+import static io.mlog.services.shares.Acknowledgement.ACCEPT;
+import static io.mlog.services.shares.Acknowledgement.GAP;
+import static io.mlog.services.shares.Acknowledgement.REJECT;
+import static io.mlog.services.shares.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.LogLines;
-import io.mlog.services.DeliveryStatus;
-import io.mlog.services.DeliveryStatus.Unfinished;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.shares.DeliveryStatus;
+import io.mlog.services.shares.DeliveryStatus.Unfinished;
 import io.mlog.shares.state.StateKey;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,13 +1,13 @@
 package io.mlog.shares.delivery;
 
-import static io.mlog.services.Acknowledgement.ACCEPT;
-import static io.mlog.services.Acknowledgement.REJECT;
-import static io.mlog.services.Acknowledgement.RELEASE;
+import static io.mlog.services.shares.Acknowledgement.ACCEPT;
+import static io.mlog.services.shares.Acknowledgement.REJECT;
+import static io.mlog.services.shares.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.ErrorCode;
-import io.mlog.services.Acknowledgement;
+import io.mlog.services.shares.Acknowledgement;
 import io.mlog.shares.delivery.FakeStore.Fault;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

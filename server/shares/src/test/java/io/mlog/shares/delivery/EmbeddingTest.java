@@ -3,7 +3,7 @@ package io.mlog.shares.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Unused;
-import io.mlog.services.RecordService;
+import io.mlog.services.records.RecordService;
 import io.mlog.shares.Steps;
 import io.mlog.shares.TestBroker;
 import java.io.IOException;

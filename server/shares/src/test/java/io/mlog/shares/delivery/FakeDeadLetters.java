@@ -2,7 +2,7 @@ package io.mlog.shares.delivery;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.deadletter.DeadLetters;
 import io.mlog.shares.deadletter.UnusableTopicException;

@@ -1,6 +1,6 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import io.mlog.shares.state.StateException;
 import io.mlog.shares.state.StateKey;
 import io.mlog.shares.state.StateStore;

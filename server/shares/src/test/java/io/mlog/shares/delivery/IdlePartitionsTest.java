@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.Acknowledgement;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.shares.Acknowledgement;
 import io.mlog.shares.state.StateKey;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,12 +2,12 @@ package io.mlog.shares.delivery;
 
 import static io.mlog.groups.embed.OwnGroupConfigs.RETRY_BACKOFF;
 import static io.mlog.groups.embed.OwnGroupConfigs.RETRY_BACKOFF_MAX;
-import static io.mlog.services.Acknowledgement.ACCEPT;
-import static io.mlog.services.Acknowledgement.REJECT;
-import static io.mlog.services.Acknowledgement.RELEASE;
+import static io.mlog.services.shares.Acknowledgement.ACCEPT;
+import static io.mlog.services.shares.Acknowledgement.REJECT;
+import static io.mlog.services.shares.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.Acknowledgement;
+import io.mlog.services.shares.Acknowledgement;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

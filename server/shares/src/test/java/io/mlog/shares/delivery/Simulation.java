@@ -1,19 +1,19 @@
 package io.mlog.shares.delivery;
 
-import static io.mlog.services.Acknowledgement.ACCEPT;
-import static io.mlog.services.Acknowledgement.GAP;
-import static io.mlog.services.Acknowledgement.REJECT;
-import static io.mlog.services.Acknowledgement.RELEASE;
-import static io.mlog.services.Acknowledgement.RENEW;
+import static io.mlog.services.shares.Acknowledgement.ACCEPT;
+import static io.mlog.services.shares.Acknowledgement.GAP;
+import static io.mlog.services.shares.Acknowledgement.REJECT;
+import static io.mlog.services.shares.Acknowledgement.RELEASE;
+import static io.mlog.services.shares.Acknowledgement.RENEW;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.Acknowledgement;
-import io.mlog.services.AcquiredRecords;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.shares.Acknowledgement;
+import io.mlog.services.shares.AcquiredRecords;
+import io.mlog.services.shares.ShareFetchCommand;
 import io.mlog.shares.Steps;
 import io.mlog.shares.TestBroker;
 import io.mlog.shares.TestLog;

@@ -1,7 +1,7 @@
 package io.mlog.shares.delivery;
 
-import static io.mlog.services.Acknowledgement.ACCEPT;
-import static io.mlog.services.Acknowledgement.RENEW;
+import static io.mlog.services.shares.Acknowledgement.ACCEPT;
+import static io.mlog.services.shares.Acknowledgement.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;

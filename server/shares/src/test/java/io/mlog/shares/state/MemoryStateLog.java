@@ -2,8 +2,8 @@ package io.mlog.shares.state;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.ProduceCommand;
+import io.mlog.services.coordinator.CoordinatorLog;
+import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;

@@ -93,7 +93,9 @@ final class LogFlush {
     private void makeDeferredFilesDurable(long endOffset) throws IOException {
         if (deferred != null) {
             deferred.makeDurable();
-            if (acknowledgeLimit == null && deferred.isListed() && entriesEndBefore.test(endOffset)) {
+            if (acknowledgeLimit == null
+                    && deferred.isListed()
+                    && entriesEndBefore.test(endOffset)) {
                 acknowledgeLimit = flushed;
             }
         }
@@ -340,7 +342,8 @@ final class LogFlush {
             markDirectoryDirty();
             throw e;
         } catch (NoDescriptorException e) {
-            markDirectoryDirty(); // The flag was cleared for this plan, but the directory is not synced.
+            markDirectoryDirty(); // The flag was cleared for this plan, but the directory is not
+            // synced.
             throw e.retriable();
         } catch (IOException e) {
             throw log.health().fail("an fsync failed and cannot be retried", e);

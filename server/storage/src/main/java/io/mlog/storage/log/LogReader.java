@@ -52,7 +52,14 @@ final class LogReader {
             int truncationCount = segment.truncationCount();
             try {
                 checkNoHole(list, i, offset);
-                slice = slice(segment, truncationCount, offset, maxBytes, limitOffset, atLeastOneBatch);
+                slice =
+                        slice(
+                                segment,
+                                truncationCount,
+                                offset,
+                                maxBytes,
+                                limitOffset,
+                                atLeastOneBatch);
                 if (segment.truncationCount() == truncationCount) {
                     return slice == null ? RecordsSlice.EMPTY : slice;
                 }
@@ -110,7 +117,8 @@ final class LogReader {
                         : log.search().locate(segment, limitOffset, boundaries, end);
         if (limit.position() <= from.position()) {
             // The limit is inside this batch, unless its last offset is corrupt.
-            verifiedEnd(segment, truncationCount, from, log.search().afterFirst(segment, from, end));
+            verifiedEnd(
+                    segment, truncationCount, from, log.search().afterFirst(segment, from, end));
             return null;
         }
         BatchBoundary to = limit;
@@ -129,7 +137,8 @@ final class LogReader {
     }
 
     /** Verifies the range if necessary, and returns the end of the part that may be served. */
-    private BatchBoundary verifiedEnd(Segment segment, int truncationCount, BatchBoundary from, BatchBoundary to)
+    private BatchBoundary verifiedEnd(
+            Segment segment, int truncationCount, BatchBoundary from, BatchBoundary to)
             throws IOException, CorruptBatchException {
         if (!segment.needsCheck(from.position(), to.position())) {
             return to;

@@ -163,7 +163,9 @@ public final class PartitionLog {
         appendAsFollower(batches, nowMs, false);
     }
 
-    /** As {@link #appendAsFollower(ByteBuffer, long)}, and may buffer the batches like an append. */
+    /**
+     * As {@link #appendAsFollower(ByteBuffer, long)}, and may buffer the batches like an append.
+     */
     public void appendAsFollower(ByteBuffer batches, long nowMs, boolean mayBuffer) {
         appender.appendAsFollower(batches, nowMs, mayBuffer);
     }
@@ -251,7 +253,9 @@ public final class PartitionLog {
         log.health().check();
         long end = logEndOffset();
         try {
-            runTruncation("resetting the log to offset " + offset, () -> truncator.restartAt(offset, keep));
+            runTruncation(
+                    "resetting the log to offset " + offset,
+                    () -> truncator.restartAt(offset, keep));
         } catch (MlogException failure) {
             if (logEndOffset() < end && offlineReason().isEmpty()) {
                 // The disk is full, so only the truncation has succeeded.
@@ -632,7 +636,8 @@ public final class PartitionLog {
     }
 
     /**
-     * A counter that increases whenever corruption is found that is not yet in {@link #corruptions}.
+     * A counter that increases whenever corruption is found that is not yet in {@link
+     * #corruptions}.
      */
     public long corruptionReportCount() {
         return log.health().reports();

@@ -295,8 +295,8 @@ public final class Segment {
     }
 
     /**
-     * Notes that the bytes up to {@code upTo}, and the first {@code truncationsBefore}
-     * truncations, are durable.
+     * Notes that the bytes up to {@code upTo}, and the first {@code truncationsBefore} truncations,
+     * are durable.
      */
     public void flushed(int upTo, int truncationsBefore) {
         flushedPosition = upTo;

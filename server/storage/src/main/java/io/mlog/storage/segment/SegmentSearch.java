@@ -33,7 +33,8 @@ public final class SegmentSearch {
      * The start of the batch that contains {@code offset}, which must not exceed the offset of
      * {@code end}.
      */
-    public BatchBoundary locate(Segment segment, long offset, Boundaries boundaries, BatchBoundary end)
+    public BatchBoundary locate(
+            Segment segment, long offset, Boundaries boundaries, BatchBoundary end)
             throws IOException, CorruptBatchException {
         if (offset == end.offset()) {
             return end;
@@ -68,7 +69,8 @@ public final class SegmentSearch {
      * The last boundary that is at most {@code maxBytes} after {@code from}, and not after {@code
      * upperBound}. If an earlier batch is corrupt, the result may be the start of that batch.
      */
-    public BatchBoundary lastBoundaryWithin(Segment segment, BatchBoundary from, BatchBoundary upperBound, int maxBytes)
+    public BatchBoundary lastBoundaryWithin(
+            Segment segment, BatchBoundary from, BatchBoundary upperBound, int maxBytes)
             throws IOException, CorruptBatchException {
         long limit = (long) from.position() + maxBytes;
         BatchBoundary near = segment.index().floorByPosition(limit, from);

@@ -282,7 +282,9 @@ class AppendAndReadTest {
             disk.appendMany(40);
             assertThat(disk.log.canReadWithoutBlocking(0, 1)).isTrue();
             assertThat(disk.log.canReadWithoutBlocking(39, 1 << 20)).isTrue();
-            assertThat(disk.log.canReadWithoutBlocking(40, 1)).as("there is nothing to wait for").isTrue();
+            assertThat(disk.log.canReadWithoutBlocking(40, 1))
+                    .as("there is nothing to wait for")
+                    .isTrue();
 
             disk.stopCleanlyAndReopen();
             assertThat(disk.log.canReadWithoutBlocking(0, 1)).isFalse();

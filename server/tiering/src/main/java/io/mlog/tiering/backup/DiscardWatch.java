@@ -3,7 +3,7 @@ package io.mlog.tiering.backup;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.tiering.StoredTopics;
 import io.mlog.model.TopicId;
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import java.util.Set;
 
 /**

@@ -1,6 +1,6 @@
 package io.mlog.tiering.identity;
 
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.concurrent.CompletableFuture;
 
 /** Schedules the checks of a {@link StoreGuard}. Its state belongs to the thread of its timer. */

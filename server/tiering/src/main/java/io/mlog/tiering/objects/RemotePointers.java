@@ -12,7 +12,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.mlog.tiering.read;
 
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.AbortedTransaction;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.remote.Footer;

@@ -5,7 +5,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.RemoteTier.Range;
 import io.mlog.partitions.RemoteTier.Read;
 import io.mlog.records.RecordsSlice;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;

@@ -5,7 +5,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.RestoreService;
+import io.mlog.services.remote.RestoreService;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.backup.Backup;

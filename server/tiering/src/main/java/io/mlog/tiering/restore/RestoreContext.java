@@ -2,13 +2,12 @@ package io.mlog.tiering.restore;
 
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.records.LogRecord;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.RestoreService;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.remote.RestoreService;
+import io.mlog.services.remote.SchemaIdScan;
 import io.mlog.tiering.TieringSettings;
 import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.objects.RemoteObjects;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -28,7 +27,7 @@ public record RestoreContext(
         MetadataLog log,
         BackupCipher cipher,
         Leaders leaders,
-        Supplier<SchemaIds> schemaIds,
+        Supplier<SchemaIdScan> schemaIds,
         MemoryBudget memory,
         Executor workers,
         InstantSource clock,
@@ -44,13 +43,5 @@ public record RestoreContext(
 
         /** Whether nothing was ever written to the topic. */
         boolean isUnused(TopicImage topic);
-    }
-
-    /** Finds the schema registry's highest IDs in its records. One use. */
-    public interface SchemaIds {
-        void note(LogRecord record);
-
-        /** A record batch that makes the registry continue far above those IDs. */
-        ByteBuffer raised(long timestampMs);
     }
 }

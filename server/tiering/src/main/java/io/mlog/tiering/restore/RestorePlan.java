@@ -25,7 +25,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.RestoreService;
+import io.mlog.services.remote.RestoreService;
 import io.mlog.tiering.backup.Backup;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -9,6 +9,7 @@ import io.mlog.records.AbortedTransaction;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordReader;
+import io.mlog.services.remote.SchemaIdScan;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.objects.DataObject;
@@ -138,8 +139,8 @@ final class RestoredLog {
                         : List.of(new AbortedTransaction(open.producerId(), firstOffset, offset)));
     }
 
-    private RestoreContext.SchemaIds schemaIds() throws IOException {
-        RestoreContext.SchemaIds ids = context.schemaIds().get();
+    private SchemaIdScan schemaIds() throws IOException {
+        SchemaIdScan ids = context.schemaIds().get();
         if (!remote.isEmpty()) {
             // Never closed, because it shares the store.
             RemoteObjects ofSource =
@@ -155,7 +156,7 @@ final class RestoredLog {
         return ids;
     }
 
-    private static void note(ByteBuffer batches, RestoreContext.SchemaIds ids) {
+    private static void note(ByteBuffer batches, SchemaIdScan ids) {
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {

@@ -1,6 +1,6 @@
 package io.mlog.tiering.write;
 
-import io.mlog.services.Retry;
+import io.mlog.services.runtime.Retry;
 import java.util.random.RandomGenerator;
 
 /**

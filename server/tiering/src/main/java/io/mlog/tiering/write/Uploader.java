@@ -18,7 +18,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.partitions.TieredLog;
-import io.mlog.services.Timer;
+import io.mlog.services.runtime.Timer;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.RestoreService;
+import io.mlog.services.remote.RestoreService;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.StoredCluster;

@@ -13,7 +13,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.StoredCluster;

@@ -24,7 +24,7 @@ import io.mlog.records.AbortedTransaction;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.scale.FuzzTarget;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;

@@ -6,7 +6,8 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.OffsetGap;
 import io.mlog.records.BatchHeader;
-import io.mlog.services.MemoryBudget;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.remote.SchemaIdScan;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.StoredCluster;
@@ -48,7 +49,7 @@ class RestoredLogTest {
                         cluster,
                         BackupCipher.NONE,
                         Unused.service(RestoreContext.Leaders.class),
-                        () -> Unused.service(RestoreContext.SchemaIds.class),
+                        () -> Unused.service(SchemaIdScan.class),
                         new MemoryBudget(200 << 20),
                         Runnable::run,
                         cluster.timer,

@@ -88,7 +88,26 @@ final class ArchitectureTest {
                                     "core",
                                     "metrics",
                                     "services",
-                                    "partitions")),
+                                    "partitions",
+                                    "protocol",
+                                    "rpc",
+                                    "cluster",
+                                    "config",
+                                    "features")),
+                    Map.entry(
+                            "transactions",
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "core",
+                                    "metrics",
+                                    "services",
+                                    "partitions",
+                                    "groups",
+                                    "kafka",
+                                    "config",
+                                    "features")),
+                    Map.entry("frontend", List.of("model", "services", "client")),
                     Map.entry("s3", List.of("storage", "protocol")),
                     Map.entry("formats", List.of("protocol")),
                     Map.entry(
@@ -109,7 +128,7 @@ final class ArchitectureTest {
                     Map.entry("cluster", List.of("model", "core")),
                     Map.entry("client", List.of("model", "protocol")),
                     Map.entry(
-                            "rest", List.of("model", "services", "protocol", "client", "console")),
+                            "rest", List.of("model", "services", "protocol", "client", "frontend")),
                     Map.entry(
                             "config", List.of("model", "storage", "core", "services", "protocol")),
                     Map.entry(
@@ -122,7 +141,6 @@ final class ArchitectureTest {
                                     "metrics",
                                     "services",
                                     "partitions",
-                                    "tiering",
                                     "groups",
                                     "protocol",
                                     "kafka",
@@ -151,7 +169,9 @@ final class ArchitectureTest {
                                     "cluster",
                                     "config",
                                     "features")),
-                    Map.entry("console", List.of("model", "services", "protocol", "client")),
+                    Map.entry(
+                            "console",
+                            List.of("model", "services", "protocol", "client", "frontend")),
                     Map.entry(
                             "broker",
                             List.of(
@@ -173,6 +193,7 @@ final class ArchitectureTest {
                                     "tiering",
                                     "config",
                                     "features",
+                                    "transactions",
                                     "links")),
                     Map.entry(
                             "cli",
@@ -184,6 +205,7 @@ final class ArchitectureTest {
                                     "cluster",
                                     "client",
                                     "services",
+                                    "frontend",
                                     "console",
                                     "rest",
                                     "formats",
@@ -207,6 +229,7 @@ final class ArchitectureTest {
                                     "services",
                                     "partitions",
                                     "tiering",
+                                    "transactions",
                                     "config",
                                     "features",
                                     "broker")));

@@ -6,7 +6,7 @@ import io.mlog.cli.Mlog;
 import io.mlog.core.metadata.balance.Blocker;
 import io.mlog.model.FindingCause;
 import io.mlog.scale.ManualPage;
-import io.mlog.services.Health;
+import io.mlog.services.cluster.Health;
 import io.mlog.systemtests.harness.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;

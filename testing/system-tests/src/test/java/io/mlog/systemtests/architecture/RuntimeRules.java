@@ -28,7 +28,7 @@ final class RuntimeRules {
                     "creates a thread or uses the common pool",
                     "java\\.lang\\.Thread\\.(<init>|ofPlatform|ofVirtual|startVirtualThread).*",
                     ".*CompletableFuture\\.(\\w+Async|delayedExecutor)\\((?!.*Executor).*",
-                    "io\\.mlog\\.services\\.Workers\\.<init>.*");
+                    "io\\.mlog\\.services\\.runtime\\.Workers\\.<init>.*");
 
     private static final DescribedPredicate<JavaAccess<?>> USES_SOCKET =
             accessTo(
@@ -54,7 +54,7 @@ final class RuntimeRules {
         "io.mlog.s3.."
     };
 
-    private static final String FACTORIES = "io\\.mlog\\.services\\.(Virtual)?Workers";
+    private static final String FACTORIES = "io\\.mlog\\.services\\.runtime\\.(Virtual)?Workers";
 
     /** Lists the exceptions, so that it applies to every new package. */
     static final ArchRule FEATURES_USE_THE_RUNTIME =

@@ -2,7 +2,7 @@ package io.mlog.systemtests.harness;
 
 import io.mlog.broker.BrokerServer;
 import io.mlog.broker.life.NetworkClusterServices;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.cli.server.ServerCommand;
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;

@@ -1,10 +1,10 @@
 package io.mlog.systemtests.harness;
 
 import io.mlog.config.BrokerConfig;
-import io.mlog.features.tiering.ObjectStores;
 import io.mlog.fixtures.Await;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.ObjectStore;
+import io.mlog.tiering.feature.ObjectStores;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.config.Setting;
 import io.mlog.core.metadata.image.TopicConfigs;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import io.mlog.systemtests.harness.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.scale.ManualPage;
-import io.mlog.services.MemoryKind;
+import io.mlog.services.memory.MemoryKind;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.text.NumberFormat;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.config.BrokerConfig;
-import io.mlog.features.tiering.ObjectStores;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.ObjectStore;
+import io.mlog.tiering.feature.ObjectStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -11,7 +11,7 @@ import io.mlog.model.Acl;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.HttpRoutes;
+import io.mlog.services.http.HttpRoutes;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;

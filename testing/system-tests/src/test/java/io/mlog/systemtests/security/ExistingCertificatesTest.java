@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.BrokerServer;
 import io.mlog.broker.life.ClusterInMemory;
-import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.Listener;
-import io.mlog.broker.net.Sockets;
+import io.mlog.broker.net.sockets.Sockets;
+import io.mlog.broker.net.tls.Certificates;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;

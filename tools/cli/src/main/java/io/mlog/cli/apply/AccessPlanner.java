@@ -16,7 +16,7 @@ import io.mlog.protocol.AlterRoles;
 import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.ListAcls;
 import io.mlog.protocol.ListResources;
-import io.mlog.services.AccessDecision;
+import io.mlog.services.security.AccessDecision;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mlog.cli.apply;
 
-import io.mlog.services.RecordLoss;
 import io.mlog.services.text.Unit;
+import io.mlog.services.topics.RecordLoss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

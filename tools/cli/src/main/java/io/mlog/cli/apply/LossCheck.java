@@ -12,7 +12,7 @@ import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.ListResources;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.PreviewChanges;
-import io.mlog.services.RecordLoss;
+import io.mlog.services.topics.RecordLoss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.mlog.model.ResourceType;
 import io.mlog.protocol.AlterResources.Action;
 import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.ListResources.Resource;
-import io.mlog.services.RecordLoss;
+import io.mlog.services.topics.RecordLoss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.mlog.client.why.GroupLag;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.ListGroups;
-import io.mlog.services.GroupListing;
+import io.mlog.services.groups.GroupListing;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.mlog.cli.queue;
 
-import static io.mlog.services.QueueDefaults.BACKOFF;
-import static io.mlog.services.QueueDefaults.LIMIT;
-import static io.mlog.services.QueueDefaults.MAX_BACKOFF;
-import static io.mlog.services.QueueDefaults.RESET;
+import static io.mlog.services.shares.QueueDefaults.BACKOFF;
+import static io.mlog.services.shares.QueueDefaults.LIMIT;
+import static io.mlog.services.shares.QueueDefaults.MAX_BACKOFF;
+import static io.mlog.services.shares.QueueDefaults.RESET;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -28,7 +28,7 @@ import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListTopics;
-import io.mlog.services.QueueDefaults;
+import io.mlog.services.shares.QueueDefaults;
 import io.mlog.services.text.Unit;
 import java.time.Duration;
 import java.util.ArrayList;

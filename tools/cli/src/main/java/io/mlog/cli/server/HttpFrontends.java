@@ -1,11 +1,11 @@
 package io.mlog.cli.server;
 
 import io.mlog.console.Console;
-import io.mlog.console.clients.ClientPool;
+import io.mlog.frontend.ClientPool;
 import io.mlog.rest.RestApi;
-import io.mlog.services.Frontends;
-import io.mlog.services.HttpRoutes;
-import io.mlog.services.Pages;
+import io.mlog.services.http.Frontends;
+import io.mlog.services.http.HttpRoutes;
+import io.mlog.services.http.Pages;
 import org.jspecify.annotations.Nullable;
 
 /**

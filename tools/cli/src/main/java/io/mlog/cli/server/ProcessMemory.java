@@ -1,6 +1,6 @@
 package io.mlog.cli.server;
 
-import io.mlog.services.BufferMemory;
+import io.mlog.services.memory.BufferMemory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

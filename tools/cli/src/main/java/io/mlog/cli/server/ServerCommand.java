@@ -11,7 +11,7 @@ import io.mlog.cli.terminal.ProcessAge;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
-import io.mlog.services.Frontends;
+import io.mlog.services.http.Frontends;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;

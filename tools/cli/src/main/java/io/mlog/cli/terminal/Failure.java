@@ -1,6 +1,6 @@
 package io.mlog.cli.terminal;
 
-import io.mlog.broker.net.FileDescriptors;
+import io.mlog.broker.net.sockets.FileDescriptors;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

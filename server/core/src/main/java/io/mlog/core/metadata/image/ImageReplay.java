@@ -83,10 +83,14 @@ public final class ImageReplay {
             case ClusterCreated created -> {
                 clusterId = created.clusterId();
                 metadataVersion = created.level();
-                balance = new BalanceImage(metadataVersion >= MetadataLevel.BALANCING, BalanceProgress.NONE);
+                balance =
+                        new BalanceImage(
+                                metadataVersion >= MetadataLevel.BALANCING, BalanceProgress.NONE);
                 defaults =
                         new ClusterDefaults(
-                                metadataVersion >= MetadataLevel.CLUSTER_DEFAULTS, Map.of(), Map.of());
+                                metadataVersion >= MetadataLevel.CLUSTER_DEFAULTS,
+                                Map.of(),
+                                Map.of());
             }
             case LevelRaised raised -> metadataVersion = raised.level();
             case BrokerRegistered registered -> {

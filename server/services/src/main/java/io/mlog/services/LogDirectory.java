@@ -1,9 +1,0 @@
-package io.mlog.services;
-
-/**
- * The directory of a broker's logs.
- *
- * @param totalBytes size of its disk
- * @param usableBytes how much of that can still be written
- */
-public record LogDirectory(String path, long totalBytes, long usableBytes) {}

@@ -1,4 +1,0 @@
-package io.mlog.services;
-
-/** A producer id with its epoch, for idempotent writes. */
-public record ProducerIdentity(long producerId, short producerEpoch) {}

@@ -1,0 +1,5 @@
+/** Producing, fetching and looking up offsets. */
+@NullMarked
+package io.mlog.services.records;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Executors, timers, retries and throttles. */
+@NullMarked
+package io.mlog.services.runtime;
+
+import org.jspecify.annotations.NullMarked;

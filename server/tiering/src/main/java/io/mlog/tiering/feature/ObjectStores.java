@@ -1,0 +1,57 @@
+package io.mlog.tiering.feature;
+
+import io.mlog.config.BucketConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.RemoteSettings;
+import io.mlog.config.SettingValues;
+import io.mlog.config.Settings;
+import io.mlog.config.StoreUrl;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.remote.DirectoryObjectStore;
+import io.mlog.storage.remote.ObjectStore;
+import java.io.IOException;
+
+/** Opens the store that the settings name. */
+public final class ObjectStores {
+    private ObjectStores() {}
+
+    /** Opens {@code remote-store}. Blocks, but sends no request. */
+    public static ObjectStore open(SettingValues settings, FileStore files) throws IOException {
+        StoreUrl url =
+                settings.find(RemoteSettings.STORE)
+                        .orElseThrow(
+                                () -> new IOException("remote-store is not set on this broker"));
+        return open(url, settings, files);
+    }
+
+    /** Opens another store with the endpoint, the region and the credentials of the settings. */
+    public static ObjectStore open(StoreUrl url, SettingValues settings, FileStore files)
+            throws IOException {
+        try {
+            return switch (url) {
+                case StoreUrl.InDirectory directory ->
+                        new DirectoryObjectStore(
+                                files,
+                                directory.path(),
+                                DirectoryObjectStore.isSameFileSystem(
+                                        directory.path(), settings.of(Settings.DATA_DIR)));
+                case StoreUrl.InBucket bucket ->
+                        S3Library.connector().connect(BucketConfig.of(bucket, settings));
+            };
+        } catch (ConfigRefusedException wrong) {
+            throw new IOException(wrong.getMessage(), wrong);
+        }
+    }
+
+    /**
+     * Finds at the start what would otherwise fail the first upload. Loads no class of the SDK.
+     *
+     * @throws ConfigRefusedException if a file of the settings or the S3 client is missing
+     */
+    public static void requireUsable(SettingValues settings) {
+        if (settings.find(RemoteSettings.STORE).orElse(null) instanceof StoreUrl.InBucket bucket) {
+            S3Library.requirePresent();
+            var _ = BucketConfig.of(bucket, settings);
+        }
+    }
+}

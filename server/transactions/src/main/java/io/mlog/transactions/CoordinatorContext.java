@@ -1,0 +1,32 @@
+package io.mlog.transactions;
+
+import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.transaction.TransactionLimits;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.runtime.Timer;
+import io.mlog.services.transactions.ProducerIdentity;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * What the coordinator of a broker works with.
+ *
+ * @param timer its one thread owns the coordinator's state, and may wait for a read from the disk
+ * @param producerIds gives ids that nobody had before
+ */
+public record CoordinatorContext(
+        int brokerId,
+        TransactionLimits limits,
+        MemoryBudget memory,
+        Timer timer,
+        InstantSource clock,
+        DeletionClock deletionClock,
+        Supplier<CompletableFuture<ProducerIdentity>> producerIds,
+        MarkerWriter markers,
+        TransactionPeers peers) {
+    /** Runs {@code task} on the owner, soon. */
+    void execute(Runnable task) {
+        timer.after(0, task);
+    }
+}

@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.mlog</groupId>
+    <artifactId>mlog</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>mlog-frontend</artifactId>
+  <name>mlog frontend</name>
+  <description>The pool of broker clients that the console and the HTTP routes for records share</description>
+  <dependencies>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-services</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-client</artifactId>
+    </dependency>
+  </dependencies>
+</project>
