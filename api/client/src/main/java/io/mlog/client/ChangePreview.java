@@ -28,7 +28,7 @@ public final class ChangePreview {
 
     private static final String KEYS = "keys";
 
-    /** A long list is cut, so final effects and large ones come first. */
+    /** A long list is truncated, so final effects and large ones come first. */
     private static final Comparator<Effect> GRAVEST_FIRST =
             Comparator.comparing((Effect effect) -> !isFinal(effect))
                     .thenComparing(Comparator.comparingLong(Effect::records).reversed())

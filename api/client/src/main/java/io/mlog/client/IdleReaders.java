@@ -119,12 +119,12 @@ final class IdleReaders {
         caller.once(broker, request, waitMs + caller.requestDeadline().allowedMs())
                 .whenComplete((response, failure) -> {
                     if (sentIn == session) {
-                        answered(response, early.hasPassed());
+                        onResponse(response, early.hasPassed());
                     }
                 });
     }
 
-    private void answered(@Nullable RpcResponse response, boolean waited) {
+    private void onResponse(@Nullable RpcResponse response, boolean waited) {
         if (!(response instanceof AwaitRecords.Response found)) {
             failed(response);
             return;

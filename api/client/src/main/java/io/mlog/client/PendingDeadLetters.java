@@ -42,7 +42,7 @@ public record PendingDeadLetters(String topic, long count, Accuracy accuracy, lo
         String group = lag.group().group();
         List<Diagnosis> found = new ArrayList<>();
         if (deleted > 0) {
-            // A group that discards failed records has not asked to keep every one.
+            // A group that discards failed records does not need to keep every one.
             boolean keepsAll =
                     lag.share()
                             .map(share -> share.configs().get("errors.deadletterqueue.wait.enable"))

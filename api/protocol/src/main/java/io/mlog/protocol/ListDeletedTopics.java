@@ -33,8 +33,8 @@ public final class ListDeletedTopics {
      *
      * @param topic if present, only the entries with this former topic name
      * @param after the {@code next} of the previous page
-     * @param metadataOnly true to ask no broker for its files. The response then has no local sizes
-     *     and no data that was set aside.
+     * @param metadataOnly true to query no broker for its files. The response then has no local
+     *     sizes and no data that was set aside.
      */
     public record Request(
             Optional<String> topic, Optional<TopicId> after, @OmitDefault boolean metadataOnly)

@@ -96,7 +96,7 @@ record BrokerRegistration(
         private Member self() {
             return new Member(
                     config.node().nodeId(),
-                    directory.bootEpoch(),
+                    directory.brokerEpoch(),
                     directory.identity().map(identity -> identity.clusterId()).orElse(""),
                     directory.directoryId(),
                     advertised(services.gossipAddress()),
@@ -355,7 +355,7 @@ record BrokerRegistration(
     private static Optional<BrokerImage> registeredSelf(Start start, MetadataLog log) {
         return log.image()
                 .broker(start.config().node().nodeId())
-                .filter(broker -> broker.bootEpoch() == start.directory().bootEpoch())
+                .filter(broker -> broker.bootEpoch() == start.directory().brokerEpoch())
                 .filter(broker -> broker.directoryId().equals(start.directory().directoryId()));
     }
 
@@ -434,7 +434,7 @@ record BrokerRegistration(
         return new MetadataCommand.RegisterBroker(
                 start.config().node().nodeId(),
                 start.directory().directoryId(),
-                start.directory().bootEpoch(),
+                start.directory().brokerEpoch(),
                 start.config().network().advertisedClientAddress().orElse(null),
                 start.rpcAddress(),
                 start.raftAddress(),

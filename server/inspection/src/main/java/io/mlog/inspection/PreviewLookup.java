@@ -158,9 +158,9 @@ final class PreviewLookup {
                         image,
                         image.appliedIndex() + 1,
                         new MetadataCommand.SetTopicConfigs(topic.name(), edits));
-        if (step.result() instanceof CommandResult.Refused refused) {
-            if (refused.code() == ErrorCode.POLICY_VIOLATION) {
-                throw refused.toException();
+        if (step.result() instanceof CommandResult.Refused rejected) {
+            if (rejected.code() == ErrorCode.POLICY_VIOLATION) {
+                throw rejected.toException();
             }
             return;
         }

@@ -60,7 +60,7 @@ final class LeaderTicks {
      * Visits the partitions that need it.
      *
      * @param hosted the partitions that have not been removed
-     * @param unsound whether a log may be offline or damaged, which makes no request
+     * @param unsound whether a log may be offline or corrupt, which makes no request
      * @return the number of visits
      */
     int tick(Map<TopicPartition, Partition> hosted, long controllerSilentMs, boolean unsound) {

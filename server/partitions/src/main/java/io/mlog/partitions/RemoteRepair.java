@@ -47,7 +47,7 @@ public final class RemoteRepair {
     }
 
     /** The objects that only this repair can replace. */
-    public Optional<Missing> damage() {
+    public Optional<Missing> corruption() {
         TieredLog log = replica.tiered();
         return log.missing()
                 .filter(missing ->
@@ -58,14 +58,14 @@ public final class RemoteRepair {
     }
 
     public boolean isDue() {
-        return damage().isPresent()
+        return corruption().isPresent()
                 && lastAttempt()
                         .filter(attempt ->
                                 replica.context().timer().nowMs() - attempt.atMs < RETRY_MS)
                         .isEmpty();
     }
 
-    /** Why the last attempt has not replaced the present damage. */
+    /** Why the last attempt has not replaced the present corruption. */
     public Optional<RepairResult> result() {
         return lastAttempt().map(Attempt::result).filter(RemoteRepair::hasFailed);
     }
@@ -76,21 +76,22 @@ public final class RemoteRepair {
 
     private Optional<Attempt> lastAttempt() {
         Attempt attempt = last;
-        return damage().filter(missing -> attempt != null && missing.key().equals(attempt.key))
+        return corruption()
+                .filter(missing -> attempt != null && missing.key().equals(attempt.key))
                 .map(_ -> attempt);
     }
 
     /** Replaces the objects in offset order, until one cannot be replaced. Blocks. */
     public RepairResult attempt(List<ReplicaRepair.Peer> peers, Loss loss) {
-        Missing damage = damage().orElse(null);
+        Missing corruption = corruption().orElse(null);
         List<OffsetGap> accepted = new ArrayList<>();
         RepairResult result = new RepairResult(List.of(), List.of(), List.of(), "");
-        if (damage == null) {
+        if (corruption == null) {
             return result;
         }
         long replacedBefore = replacements;
         try {
-            result = replace(damage, peers, loss, accepted);
+            result = replace(corruption, peers, loss, accepted);
         } catch (IOException | MlogException | CompletionException failure) {
             result =
                     new RepairResult(
@@ -103,14 +104,14 @@ public final class RemoteRepair {
         if (!hasFailed(result) && replacements > replacedBefore) {
             replica.tiered().missing(null);
         } else {
-            last = new Attempt(damage.key(), replica.context().timer().nowMs(), result);
+            last = new Attempt(corruption.key(), replica.context().timer().nowMs(), result);
         }
         return new RepairResult(
                 result.missing(), accepted, result.unreachable(), result.obstacle());
     }
 
     private RepairResult replace(
-            Missing damage, List<ReplicaRepair.Peer> peers, Loss loss, List<OffsetGap> accepted)
+            Missing corruption, List<ReplicaRepair.Peer> peers, Loss loss, List<OffsetGap> accepted)
             throws IOException {
         TieredLog log = replica.tiered();
         LogRepair local = replica.log().repair();
@@ -123,7 +124,8 @@ public final class RemoteRepair {
                         (offset, _) -> local.read(offset, Room.UNSHARED)));
         var request = new RemoteTier.Repair(replica.role().leaderEpoch(), local, sources, loss);
         int conflicts = 0;
-        for (long next = damage.from(); Math.max(next, log.remote().start()) < damage.to(); ) {
+        for (long next = corruption.from();
+                Math.max(next, log.remote().start()) < corruption.to(); ) {
             RemoteTier.Repaired repaired =
                     log.tier().repair(log, Math.max(next, log.remote().start()), request);
             if (!repaired.result().missing().isEmpty()) {

@@ -306,7 +306,7 @@ public final class ReplicaRepair {
     public String problem() {
         return replica.log().corruptions().stream()
                 .findFirst()
-                .map(damage -> "corrupt at " + damage + ". " + state())
+                .map(corruption -> "corrupt at " + corruption + ". " + state())
                 .orElse("");
     }
 

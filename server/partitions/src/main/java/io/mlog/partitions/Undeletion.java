@@ -56,8 +56,8 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
                                             replica.log(),
                                             duplicate.baseOffset(),
                                             BatchHeader.baseTimestamp(batch, at));
-                    case SequenceOutcome.Refuse refusal ->
-                            refusal.error() == ErrorCode.INVALID_PRODUCER_EPOCH;
+                    case SequenceOutcome.Refuse rejection ->
+                            rejection.error() == ErrorCode.INVALID_PRODUCER_EPOCH;
                 };
         if (applies) {
             return judged;

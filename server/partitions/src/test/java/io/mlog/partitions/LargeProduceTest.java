@@ -96,7 +96,7 @@ class LargeProduceTest {
         for (int i = 0; i < PARTITIONS; i++) {
             host(new TopicPartition("orders", i), context);
         }
-        produce(request()); // The first flushes find no journal, and ask for one.
+        produce(request()); // The first flushes find no journal, and request one.
         checkpointer.step(0);
         assertThat(directory.journal().hasRoom()).isTrue();
     }

@@ -20,7 +20,7 @@ class QueuedTruncationTest extends ThreeReplicas {
     }
 
     @Test
-    void theFetcherDoesNotTruncateAndIsToldWhenToContinue() {
+    void theFetcherDoesNotTruncateAndIsNotifiedWhenToContinue() {
         assertThat(second.partition.log().logEndOffset()).isEqualTo(4);
         assertThat(second.partition.position()).isEmpty();
         int before = second.fetchable;

@@ -59,7 +59,7 @@ final class UndeletionTest {
     }
 
     @Test
-    void underANewNameAFirstBatchIsNoDuplicateButItsRetryIs() {
+    void underAnotherNameAFirstBatchIsNoDuplicateButItsRetryIs() {
         produce(0, 77);
         produce(1, 77);
         restartUndeleted(RETURNED, true);

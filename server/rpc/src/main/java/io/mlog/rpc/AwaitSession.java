@@ -213,12 +213,12 @@ final class AwaitSession {
             close();
         }
         if (closed) {
-            refuseWithoutSession(call);
+            rejectWithoutSession(call);
         }
         return closed;
     }
 
-    static void refuseWithoutSession(Call call) {
+    static void rejectWithoutSession(Call call) {
         call.refuse(
                 ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
                 "this connection has no session of AwaitRecords: set 'begin' and add all partitions again");

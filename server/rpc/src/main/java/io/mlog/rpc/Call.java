@@ -183,7 +183,7 @@ final class Call {
 
     private void record(RpcResponse response, int sizeBytes) {
         if (traffic != null) {
-            traffic.answered(response, sizeBytes);
+            traffic.responded(response, sizeBytes);
         }
     }
 

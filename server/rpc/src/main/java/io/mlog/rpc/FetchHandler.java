@@ -74,7 +74,7 @@ final class FetchHandler {
         }
         AwaitSession session = call.awaitSlot().session();
         if (session == null) {
-            AwaitSession.refuseWithoutSession(call);
+            AwaitSession.rejectWithoutSession(call);
         } else {
             int maxWaitMs = Math.min(request.maxWaitMs(), limits.maxFetchWaitMs());
             session.await(request.partitions(), maxWaitMs, call);

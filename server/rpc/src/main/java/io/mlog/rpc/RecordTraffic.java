@@ -43,7 +43,7 @@ record RecordTraffic(
     }
 
     /** Rates are those of the JSON text, as for quotas. */
-    void answered(RpcResponse response, int responseBytes) {
+    void responded(RpcResponse response, int responseBytes) {
         if (response instanceof ErrorResponse error) {
             activity.failed(request, topic, error.code());
         } else if (produces) {

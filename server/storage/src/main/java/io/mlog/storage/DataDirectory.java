@@ -68,8 +68,8 @@ public final class DataDirectory implements AutoCloseable {
     private final DiskSpace diskSpace;
     private final ScanBuffers buffers = new ScanBuffers();
     private final boolean stoppedCleanly;
-    private final long previousBootEpoch;
-    private final long bootEpoch;
+    private final long previousBrokerEpoch;
+    private final long brokerEpoch;
     private final List<DeletedLog> deleted = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean hadOfflineOrCorruptLog = new AtomicBoolean();
@@ -113,12 +113,12 @@ public final class DataDirectory implements AutoCloseable {
                 !directories.any(children) && !store.exists(root.resolve(DeferredLogs.FILE));
         this.identity = metadata.identity(random, !fresh);
         boolean wasSynced = metadata.wasSynced();
-        this.previousBootEpoch = metadata.lastBootEpoch();
-        this.bootEpoch = metadata.nextBootEpoch(clock.millis());
+        this.previousBrokerEpoch = metadata.lastBootEpoch();
+        this.brokerEpoch = metadata.nextBootEpoch(clock.millis());
         this.stoppedCleanly = metadata.takeCleanStop();
         this.checkpoints = new Checkpoints(store, root);
         this.diskSpace = new DiskSpace(store, root, marginBytes);
-        this.synced = new SyncedMark(store, root, bootEpoch);
+        this.synced = new SyncedMark(store, root, brokerEpoch);
         JournalDirectory journalFiles = new JournalDirectory(store, root);
         this.journal = new Journal(journalFiles, new JournalOwner(random));
         this.deferredLogs = new DeferredLogs(store, root);
@@ -248,17 +248,17 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** The epoch of this broker incarnation, which is larger than that of every earlier one. */
-    public long bootEpoch() {
-        return bootEpoch;
+    public long brokerEpoch() {
+        return brokerEpoch;
     }
 
     /**
      * Whether the incarnation with this epoch is known to have used another copy of the directory.
      */
-    public boolean missedStart(long otherBootEpoch) {
-        return previousBootEpoch > 0
-                && previousBootEpoch < otherBootEpoch
-                && otherBootEpoch != bootEpoch;
+    public boolean missedStart(long otherBrokerEpoch) {
+        return previousBrokerEpoch > 0
+                && previousBrokerEpoch < otherBrokerEpoch
+                && otherBrokerEpoch != brokerEpoch;
     }
 
     /**
@@ -266,7 +266,7 @@ public final class DataDirectory implements AutoCloseable {
      * next start then gets the same result from {@link #missedStart}.
      */
     public void forgetStart() throws IOException {
-        metadata.saveBootEpoch(previousBootEpoch);
+        metadata.saveBootEpoch(previousBrokerEpoch);
     }
 
     /** Whether the previous incarnation ended with {@link #closeCleanly}. */
@@ -656,7 +656,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws io.mlog.storage.file.NoSpaceException if the disk is merely full
      */
     public void tryWriting() throws IOException {
-        metadata.saveBootEpoch(bootEpoch);
+        metadata.saveBootEpoch(brokerEpoch);
     }
 
     /** Whether a file could not be opened in the last seconds for lack of a file descriptor. */
@@ -691,7 +691,7 @@ public final class DataDirectory implements AutoCloseable {
             synced.delete();
             // A log that was not opened since a crash still has its outdated recovery point.
             if (stoppedCleanly || areAllDirectoriesOpen()) {
-                metadata.markCleanStop(bootEpoch);
+                metadata.markCleanStop(brokerEpoch);
             }
         }
         close();

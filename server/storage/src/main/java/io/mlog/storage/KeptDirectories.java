@@ -189,7 +189,7 @@ public final class KeptDirectories {
     }
 
     /**
-     * Deletes directories that an undeletion may still ask for. Their name files go first, so that
+     * Deletes directories that an undeletion may still request. Their name files go first, so that
      * the rest of an interrupted deletion does not count as a complete log.
      */
     public synchronized void drop(Collection<TopicIdPartition> partitions) throws IOException {

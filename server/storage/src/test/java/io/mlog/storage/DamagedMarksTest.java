@@ -83,7 +83,7 @@ class DamagedMarksTest {
             store.flipBit(ROOT.resolve("boot-epoch"), 18, 0);
 
             try (DataDirectory directory = openAt(clean ? 20 : 501)) {
-                assertThat(directory.bootEpoch()).as("clean: %s", clean).isEqualTo(501);
+                assertThat(directory.brokerEpoch()).as("clean: %s", clean).isEqualTo(501);
             }
         }
     }

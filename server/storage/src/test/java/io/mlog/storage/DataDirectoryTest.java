@@ -125,9 +125,9 @@ class DataDirectoryTest {
         long last = 0;
         for (long nowMs : new long[] {500, 500, 20, 9000, 1}) {
             try (DataDirectory directory = openAt(nowMs)) {
-                assertThat(directory.bootEpoch()).isGreaterThan(last);
-                assertThat(directory.bootEpoch()).isGreaterThanOrEqualTo(nowMs);
-                last = directory.bootEpoch();
+                assertThat(directory.brokerEpoch()).isGreaterThan(last);
+                assertThat(directory.brokerEpoch()).isGreaterThanOrEqualTo(nowMs);
+                last = directory.brokerEpoch();
             }
             store = store.crash(Crash.POWER, new Random(1));
         }

@@ -176,7 +176,7 @@ class DeferredFilesTest {
     }
 
     @Test
-    void scrubbingBufferedRecordsCreatesNoFilesAndFindsNoDamage() throws IOException {
+    void scrubbingBufferedRecordsCreatesNoFilesAndFindsNoCorruption() throws IOException {
         PartitionLog log = produce(create());
 
         log.scrubAll(1000, _ -> {});

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data objects that are damaged after their records have left the leader's disk. */
+/** Data objects that are corrupted after their records have left the leader's disk. */
 class ObjectRepairTest {
     private static final int BODY = 70;
     private static final int EPOCH = 13;

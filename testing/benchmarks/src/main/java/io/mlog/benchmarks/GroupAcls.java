@@ -41,7 +41,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * with 10,000 ACLs for the 200 groups of the user's token. One broker serves both in turn, because
  * two JVMs differ by more than the ACLs cost.
  *
- * <p>Arguments: the number of rounds, the folder for the data, a built checkout.
+ * <p>Arguments: the number of rounds, the directory for the data, a built checkout.
  */
 public final class GroupAcls {
     private static final int REQUESTS = 100_000;
@@ -77,11 +77,11 @@ public final class GroupAcls {
 
     /** Measures and prints the table. */
     public static void main(String[] arguments) throws Exception {
-        Path folder = WorkFolder.in(Path.of(arguments[1])).fresh();
+        Path directory = WorkFolder.in(Path.of(arguments[1])).fresh();
         KeyPair keys = KeyPairGenerator.getInstance("RSA").generateKeyPair();
         Path keySet =
                 Files.writeString(
-                        folder.resolve("keys.json"),
+                        directory.resolve("keys.json"),
                         "{\"keys\":[{\"kty\":\"RSA\",\"e\":\"AQAB\",\"n\":\"%s\"}]}"
                                 .formatted(
                                         encoded(
@@ -104,7 +104,7 @@ public final class GroupAcls {
                 new Cluster(
                         new Candidate.Mlog("mlog", Path.of(arguments[2]), "os", flags),
                         1,
-                        folder)) {
+                        directory)) {
             broker.createTopic(TOPIC, 1);
             for (int round = -WARM_UP_ROUNDS; round < Integer.parseInt(arguments[0]); round++) {
                 for (String name : round % 2 == 0 ? List.of(ONE, MANY) : List.of(MANY, ONE)) {

@@ -114,7 +114,7 @@ final class BrokerLife {
         }
         this.flusher =
                 machine.disk().flusher(lifetime, directory.journal(), settings.journalBytes());
-        this.self = new IsrMember(machine.id(), directory.bootEpoch());
+        this.self = new IsrMember(machine.id(), directory.brokerEpoch());
         this.seat =
                 machines.quorum()
                         .seat(

@@ -36,7 +36,7 @@ final class Corruptions {
     private final Set<Position> positions = new HashSet<>();
     private boolean over;
 
-    /** From now on, no power cut destroys a disk, which may have the only intact copy. */
+    /** From now on, no power failure destroys a disk, which may have the only intact copy. */
     Corruptions(Cluster cluster, RandomGenerator random) {
         this.cluster = cluster;
         this.random = random;

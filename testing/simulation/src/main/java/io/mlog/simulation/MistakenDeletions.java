@@ -125,8 +125,8 @@ final class MistakenDeletions {
     }
 
     private void decide(MetadataCommand command) {
-        if (cluster.quorum().apply(command) instanceof CommandResult.Refused refused) {
-            throw new Violation(command + " is rejected: " + refused.message());
+        if (cluster.quorum().apply(command) instanceof CommandResult.Refused rejected) {
+            throw new Violation(command + " is rejected: " + rejected.message());
         }
     }
 

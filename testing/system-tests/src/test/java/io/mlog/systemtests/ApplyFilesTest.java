@@ -41,13 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class ApplyFilesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private Path folder;
+    private Path directory;
     private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
-        folder = directory;
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
         broker = TestBroker.in(directory.resolve("data"));
         broker.start();
         admin = AdminClient.connect(broker.address());
@@ -84,7 +84,7 @@ final class ApplyFilesTest {
                 List.of(
                         List.of("-f " + common, "-f " + shop),
                         List.of("-f " + shop + " -f " + common))) {
-            try (TestBroker other = TestBroker.in(folder.resolve("other" + runs.size()));
+            try (TestBroker other = TestBroker.in(directory.resolve("other" + runs.size()));
                     AdminClient there = AdminClient.connect(other.address())) {
                 other.start();
                 assertThat(mlog(other, "apply -f " + shop).err())
@@ -158,7 +158,7 @@ final class ApplyFilesTest {
         file("dir/b.yaml", "schemas: {b.s: {versions: [{file: s.avsc}]}}\nprefixes: [b.]");
         file("dir/s.avsc", "\"int\"");
         file("dir/.git/ignored.yaml", "[");
-        String apply = "apply --prune --max-replication-factor 1 -f " + folder.resolve("dir");
+        String apply = "apply --prune --max-replication-factor 1 -f " + directory.resolve("dir");
 
         mlog(apply + " --yes").ok();
 
@@ -172,14 +172,14 @@ final class ApplyFilesTest {
                 .contains(
                         again
                                 + ":3: topic 'a.two' is already declared at "
-                                + folder.resolve("dir/more/a.YML")
+                                + directory.resolve("dir/more/a.YML")
                                 + ":1");
     }
 
     @Test
     void anInheritedCleanupPolicyIsNotReportedAsTheTopicsOwn() throws Exception {
         try (TestBroker compacting =
-                TestBroker.in(folder.resolve("compacting")).flag("--cleanup-policy=compact")) {
+                TestBroker.in(directory.resolve("compacting")).flag("--cleanup-policy=compact")) {
             compacting.start();
             try (Admin kafka = KafkaClients.admin(compacting.address())) {
                 mlog(compacting, "topic create t").ok();
@@ -219,7 +219,7 @@ final class ApplyFilesTest {
 
     @Test
     void theTopicOfTheRegistryIsCreatedCorrectlyOrNotAtAll() throws Exception {
-        try (TestBroker fresh = TestBroker.in(folder.resolve("fresh"));
+        try (TestBroker fresh = TestBroker.in(directory.resolve("fresh"));
                 AdminClient there = AdminClient.connect(fresh.address())) {
             fresh.start();
             try (var consumer =
@@ -289,7 +289,7 @@ final class ApplyFilesTest {
     }
 
     private Path file(String name, String text) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         return Files.writeString(file, text);
     }

@@ -38,14 +38,14 @@ import org.junit.jupiter.api.io.TempDir;
 class PreviewAndProtectionTest {
     private static final Map<String, String> PROTECTED = Map.of("deletion.protection", "true");
 
-    private Path folder;
+    private Path directory;
     private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        broker = TestBroker.in(folder.resolve("data")).flag("--cluster-name", "production");
+        directory = temporary;
+        broker = TestBroker.in(directory.resolve("data")).flag("--cluster-name", "production");
         broker.start();
         admin = AdminClient.connect(broker.address());
     }
@@ -153,7 +153,7 @@ class PreviewAndProtectionTest {
 
     @Test
     void noLowerDefaultReachesAProtectedTopic() throws Exception {
-        try (TestBroker own = TestBroker.in(folder.resolve("restarted"))) {
+        try (TestBroker own = TestBroker.in(directory.resolve("restarted"))) {
             own.start("--retention-ms=604800000");
             try (AdminClient client = AdminClient.connect(own.address())) {
                 client.createTopic("t", 1, 1, PROTECTED);
@@ -214,7 +214,7 @@ class PreviewAndProtectionTest {
     }
 
     private Ran apply(String text, String... options) throws Exception {
-        Path file = Files.writeString(Files.createTempFile(folder, "", ".yaml"), text);
+        Path file = Files.writeString(Files.createTempFile(directory, "", ".yaml"), text);
         return Commands.run(
                 Duration.ofMinutes(2),
                 Launch.bin("mlog", "apply", "-f", file.toString(), "-b", broker.address())

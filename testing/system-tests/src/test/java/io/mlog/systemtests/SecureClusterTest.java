@@ -110,7 +110,7 @@ class SecureClusterTest {
                         .hasCauseInstanceOf(TopicAuthorizationException.class);
             }
             for (int node : NODES) {
-                assertThat(cluster.node(node).answersRaftInClear()).isFalse();
+                assertThat(cluster.node(node).respondsToPlaintextRaft()).isFalse();
             }
         }
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class SharedMachineTest {
     @Test
-    void brokersOnOneMachineAreReportedOnce(@TempDir Path folder) throws Exception {
-        try (TestCluster cluster = TestCluster.in(folder, 3)) {
+    void brokersOnOneMachineAreReportedOnce(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = TestCluster.in(directory, 3)) {
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node).flag("--machine=" + (node == 2 ? "small" : "large"));
             }

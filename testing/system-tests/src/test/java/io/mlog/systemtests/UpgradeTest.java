@@ -163,7 +163,7 @@ class UpgradeTest {
                     }
                     if (node == 2) {
                         transactionsAreRefused(cluster);
-                        assertThat(cluster.node(1).answersRaftInClear()).isTrue();
+                        assertThat(cluster.node(1).respondsToPlaintextRaft()).isTrue();
                     }
                     changes.awaitMore(LIMIT, CHANGES_BETWEEN);
                 }
@@ -174,7 +174,7 @@ class UpgradeTest {
             }
             for (int node = 1; node <= 3; node++) {
                 assertThat(cluster.node(node).process().isAlive()).as("node %d", node).isTrue();
-                assertThat(cluster.node(node).answersRaftInClear()).isEqualTo(!keyed);
+                assertThat(cluster.node(node).respondsToPlaintextRaft()).isEqualTo(!keyed);
                 assertThat(level(cluster.node(node)))
                         .isEqualTo(Integer.toString(MetadataLevel.NEWEST));
             }

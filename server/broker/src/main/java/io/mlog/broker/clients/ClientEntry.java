@@ -94,7 +94,8 @@ final class ClientEntry {
     }
 
     /**
-     * A leader change ends by itself, but a missing topic does not, although clients retry both.
+     * A leader change ends automatically, but a missing topic does not, although clients retry
+     * both.
      */
     synchronized void failed(Failure failure) {
         lastError = failure;

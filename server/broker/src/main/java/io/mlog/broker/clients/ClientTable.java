@@ -129,7 +129,7 @@ public final class ClientTable {
         memory.add(MemoryKind.CLIENTS, -entry.bytes);
     }
 
-    static String cut(String text) {
+    static String truncate(String text) {
         return text.length() <= MAX_NAME_CHARS ? text : text.substring(0, MAX_NAME_CHARS);
     }
 
@@ -171,11 +171,11 @@ public final class ClientTable {
             if (who != joinedAs
                     || retries
                     || !software.equals(library)
-                    || !cut(id).equals(clientId)) {
+                    || !truncate(id).equals(clientId)) {
                 leaveEntry(now);
                 joinedAs = who;
                 joinedMs = now;
-                clientId = cut(id);
+                clientId = truncate(id);
                 library = software;
                 present =
                         join(
@@ -223,7 +223,8 @@ public final class ClientTable {
             ClientEntry present = entry;
             if (present != null) {
                 present.failed(
-                        new ClientReport.Failure(error, request, cut(topic), nowMs.getAsLong()));
+                        new ClientReport.Failure(
+                                error, request, truncate(topic), nowMs.getAsLong()));
             }
         }
 

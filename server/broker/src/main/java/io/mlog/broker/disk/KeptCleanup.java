@@ -175,7 +175,7 @@ final class KeptCleanup {
 
     /**
      * The size shows whether the replica has gap batches where the kept log has records. The epoch
-     * shows whether it has other records there, as the cut files of two brokers can.
+     * shows whether it has other records there, as the truncation files of two brokers can.
      */
     private static boolean covers(Partition replica, KeptLog log, long bytes) {
         int epoch = replica.log().epochForOffset(log.endOffset() - 1);

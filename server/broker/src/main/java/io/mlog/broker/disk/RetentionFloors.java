@@ -91,8 +91,8 @@ public final class RetentionFloors implements Feature, RecordErasure {
         }
         return log.submit(new MetadataCommand.ChangeKept(new KeptStep.Erase(floors)))
                 .thenAccept(result -> {
-                    if (result instanceof CommandResult.Refused refused) {
-                        throw refused.toException();
+                    if (result instanceof CommandResult.Refused rejected) {
+                        throw rejected.toException();
                     }
                 });
     }

@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the segments that a shortened retention removes from this broker's logs, in the kept
- * directories of the retention entries. The logs ask the newest metadata whether to hold a segment.
- * That is never older than their configs, so no segment is deleted between the two changes.
+ * directories of the retention entries. The logs use the newest metadata to decide whether to hold
+ * a segment. That is never older than their configs, so no segment is deleted between the two
+ * changes.
  *
  * <p>Any thread that may block. The lock orders the changes of the directories.
  */

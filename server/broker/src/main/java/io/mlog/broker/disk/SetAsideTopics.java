@@ -31,8 +31,9 @@ import java.util.function.Supplier;
 
 /**
  * Presents the data that this broker has set aside as topics that can be undeleted. The unknown
- * directories of one topic share an ID, and so do its cut files. Every broker derives the same IDs
- * from the metadata. A kept directory that the metadata does not know has the ID in its name.
+ * directories of one topic share an ID, and so do its truncation files. Every broker derives the
+ * same IDs from the metadata. A kept directory that the metadata does not know has the ID in its
+ * name.
  *
  * <p>Any thread; all methods block. The monitor guards the files.
  */
@@ -81,7 +82,7 @@ final class SetAsideTopics {
         for (var each : files(wanted).entrySet()) {
             PartitionName name = each.getKey().name();
             if (!kept.has(key(name))) {
-                Kind kind = each.getKey().truncated() ? Kind.CUT : Kind.UNKNOWN;
+                Kind kind = each.getKey().truncated() ? Kind.TRUNCATED : Kind.UNKNOWN;
                 List<RescuedRange> ranges = withOffsets ? logs.ranges(each.getValue()) : List.of();
                 add(found, name, kind, ranges, logs.sizeBytes(each.getValue()));
             }

@@ -31,7 +31,7 @@ final class Kerberos {
     /**
      * Reads the keytab.
      *
-     * @throws ConfigRefusedException if the keytab or the rules cannot be used
+     * <p>Throws {@link ConfigRefusedException} if the keytab or the rules cannot be used.
      */
     Kerberos(SecurityConfig.Kerberos config) {
         KerberosPrincipal principal = new KerberosPrincipal(config.principal());

@@ -35,7 +35,8 @@ final class TrustedIssuers implements AutoCloseable {
     /**
      * Begins to load the keys.
      *
-     * @throws io.mlog.config.ConfigRefusedException if a file of the settings cannot be used
+     * <p>Throws {@link io.mlog.config.ConfigRefusedException} if a file of the settings cannot be
+     * used.
      */
     TrustedIssuers(TokenConfig config, SharedNames sharedNames) {
         this.config = config;

@@ -32,7 +32,7 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
     private static final TopicIdPartition ID = new TopicIdPartition(ORDERS_ID, 0);
     private static final TopicId OTHER_ID = new TopicId(9, 9);
 
-    private long boot = 10;
+    private long brokerEpoch = 10;
 
     /** Two committed records, and one that is only appended. */
     private void createWithRecords() throws IOException {
@@ -61,9 +61,9 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
     }
 
     private void restart() throws IOException {
-        register(1, ++boot);
-        restart(Crash.PROCESS, boot);
-        unfence(1, boot, reconciler.suspects().join());
+        register(1, ++brokerEpoch);
+        restart(Crash.PROCESS, brokerEpoch);
+        unfence(1, brokerEpoch, reconciler.suspects().join());
         act();
     }
 

@@ -49,10 +49,10 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
     }
 
     @Test
-    void cutFilesThatRemainAfterAnUndeletionGetAnotherId() throws IOException {
+    void truncationFilesThatRemainAfterAnUndeletionGetAnotherId() throws IOException {
         create("orders", ORDERS_ID, List.of(List.of(1)));
-        cut(0, 2);
-        Path diverging = cut(1, 1);
+        truncate(0, 2);
+        Path diverging = truncate(1, 1);
         TopicId first = topics().overview().getFirst().id();
 
         topics().prepare(first);
@@ -60,7 +60,7 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
         topics().discard(first);
 
         KeptReplica rest = topics().overview().getFirst();
-        assertThat(rest.kind()).isEqualTo(Kind.CUT);
+        assertThat(rest.kind()).isEqualTo(Kind.TRUNCATED);
         assertThat(rest.id()).isNotIn(first, ORDERS_ID);
         assertThat(disk.exists(diverging)).isTrue();
         assertThat(hosted(new TopicPartition("back", 0)).log().logEndOffset()).isEqualTo(2);
@@ -72,14 +72,16 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
         TopicId unknown = topics().overview().getFirst().id();
         topics().prepare(unknown);
         create("orders", ORDERS_ID, List.of(List.of(1)));
-        Path cut = cut(0, 1);
+        Path saved = truncate(0, 1);
 
         topics().discard(ORDERS_ID);
         topics().discard(unknown);
 
         assertThat(directory.kept().list()).isEmpty();
-        assertThat(topics().overview()).extracting(KeptReplica::kind).containsExactly(Kind.CUT);
-        assertThat(disk.exists(cut)).isTrue();
+        assertThat(topics().overview())
+                .extracting(KeptReplica::kind)
+                .containsExactly(Kind.TRUNCATED);
+        assertThat(disk.exists(saved)).isTrue();
     }
 
     @Test
@@ -107,7 +109,7 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
         act();
     }
 
-    private Path cut(int epoch, int records) {
+    private Path truncate(int epoch, int records) {
         for (int i = 0; i < records; i++) {
             append(epoch);
         }

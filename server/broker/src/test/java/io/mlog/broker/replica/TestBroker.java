@@ -254,7 +254,7 @@ final class TestBroker implements AutoCloseable {
     }
 
     long bootEpoch() {
-        return directory.bootEpoch();
+        return directory.brokerEpoch();
     }
 
     BrokerImage registration() {

@@ -54,7 +54,7 @@ final class AwaitRecordsTest {
             other.ask(new DeleteTopic.Request("b"));
             assertThat(consumer.ask(await(false, WAIT_MS, List.of())))
                     .isEqualTo(ready(new TopicPartition("b", 0)));
-            assertRefused(
+            assertRejected(
                     other.ask(await(false, 0, List.of())), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
     }
@@ -62,8 +62,8 @@ final class AwaitRecordsTest {
     @Test
     void aSessionBeyondTheBudgetIsRejectedAndReleasesItsMemory() throws Exception {
         try (Wire consumer = broker.plain()) {
-            assertRefused(consumer.ask(await(true, 0, unknown(4000))), ErrorCode.POLICY_VIOLATION);
-            assertRefused(
+            assertRejected(consumer.ask(await(true, 0, unknown(4000))), ErrorCode.POLICY_VIOLATION);
+            assertRejected(
                     consumer.ask(await(false, 0, List.of())), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 
             for (boolean begin : new boolean[] {true, false}) {
@@ -116,7 +116,7 @@ final class AwaitRecordsTest {
         assertThat(wire.json(request.formatted(topic))).contains("ProduceResponse");
     }
 
-    private static void assertRefused(RpcResponse response, ErrorCode code) {
+    private static void assertRejected(RpcResponse response, ErrorCode code) {
         assertThat(((ErrorResponse) response).code()).isEqualTo(code);
     }
 }

@@ -94,7 +94,7 @@ class LostEntriesTest {
     }
 
     @Test
-    void aPowerCutOfAllVotersLosesNoVote() throws Exception {
+    void aPowerFailureOfAllVotersLosesNoVote() throws Exception {
         try (Cluster cluster = Cluster.of(root, 3)) {
             List<String> names = List.of("a", "b", "c");
             cluster.awaitProducerIds(0);

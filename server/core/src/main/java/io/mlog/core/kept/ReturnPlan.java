@@ -50,7 +50,7 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
      * The plan for the logs that a survey has found.
      *
      * @param kept null for data that was set aside
-     * @param unreachable the registered brokers that the survey could not ask
+     * @param unreachable the registered brokers that the survey could not reach
      */
     public static ReturnPlan of(
             @Nullable KeptTopic kept, Collection<KeptReplica> found, Set<Integer> unreachable) {

@@ -8,9 +8,9 @@ import java.util.Set;
 
 /**
  * Decides which brokers are avoided because of their disks. A broker with a slow disk reports to
- * all others, which respond whether their own disks are healthy. If one is, the slow broker asks in
- * its further reports to be avoided, until its disk has recovered. Brokers with healthy disks send
- * nothing, and a broker that does not respond is not healthy.
+ * all others, which respond whether their own disks are healthy. If one is, the slow broker
+ * requests in its further reports to be avoided, until its disk has recovered. Brokers with healthy
+ * disks send nothing, and a broker that does not respond is not healthy.
  *
  * <p>Owned by one thread. Times are monotonic.
  */
@@ -42,23 +42,23 @@ public final class DiskComparison {
         return speed == Speed.SLOW || avoided;
     }
 
-    /** Whether the reports ask that this broker be avoided. */
+    /** Whether the reports request that this broker be avoided. */
     public boolean isAvoided() {
         return avoided;
     }
 
-    /** Takes the response to a report that had {@link #isAvoided} as {@code asked}. */
-    public void responded(int broker, boolean healthy, boolean asked, long sentMs) {
+    /** Takes the response to a report that had {@link #isAvoided} as {@code requested}. */
+    public void responded(int broker, boolean healthy, boolean requested, long sentMs) {
         // On a shared disk, another broker may finish its recovery first. That moves nothing.
         avoided |= healthy && speed == Speed.SLOW;
-        if (healthy && asked) {
+        if (healthy && requested) {
             heirUntilMs.put(broker, sentMs + HEALTHY_MS);
         } else {
             heirUntilMs.remove(broker);
         }
     }
 
-    /** Another broker has asked to be avoided. */
+    /** Another broker has requested to be avoided. */
     public void avoid(int broker, long nowMs) {
         avoidedUntilMs.put(broker, nowMs + AVOID_MS);
     }

@@ -71,25 +71,25 @@ final class AclRulesTest {
                                                     acl.allow()))
                                     .toList(),
                             List.of());
-            AclRules.Asker asker = rules.asker(user, Optional.empty());
+            AclRules.Asker requester = rules.asker(user, Optional.empty());
             AclRules.Asker alone =
                     reference.asker(UserGroups.of(user.principal()), Optional.empty());
 
-            assertThat(rules.allowWritingSomeTopic(asker))
+            assertThat(rules.allowWritingSomeTopic(requester))
                     .isEqualTo(reference.allowWritingSomeTopic(alone));
             for (int check = 0; check < 300; check++) {
                 String name = "t" + random.nextInt(60);
                 Operation operation = OPERATIONS.get(random.nextInt(3));
                 boolean allowed = reference.allow(alone, operation, ResourceType.TOPIC, name);
                 seen.add(allowed);
-                assertThat(rules.allow(asker, operation, ResourceType.TOPIC, name))
+                assertThat(rules.allow(requester, operation, ResourceType.TOPIC, name))
                         .as("round %d: %s %s", round, operation, name)
                         .isEqualTo(allowed);
-                assertThat(rules.allowByName(asker, operation, ResourceType.TOPIC, name))
+                assertThat(rules.allowByName(requester, operation, ResourceType.TOPIC, name))
                         .isEqualTo(
                                 reference.allowByName(alone, operation, ResourceType.TOPIC, name));
                 assertThat(
-                                rules.deciding(asker, operation, ResourceType.TOPIC, name)
+                                rules.deciding(requester, operation, ResourceType.TOPIC, name)
                                         .filter(Acl::allow)
                                         .isPresent())
                         .isEqualTo(allowed);

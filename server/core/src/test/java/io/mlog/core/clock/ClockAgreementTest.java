@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClockAgreementTest {
-    private static final long BOOT_MS = 1_800_000_000_000L;
+    private static final long START_MS = 1_800_000_000_000L;
     private static final long MINUTE_MS = 60_000;
     private static final long YEAR_MS = 365 * 86_400_000L;
 
@@ -186,7 +186,7 @@ class ClockAgreementTest {
     @Test
     void aPeerConfirmsAStepBackAtOnce() {
         errorMs = -YEAR_MS;
-        tick(List.of(BOOT_MS - YEAR_MS), 1);
+        tick(List.of(START_MS - YEAR_MS), 1);
 
         assertDatesBy(wallMs());
     }
@@ -201,7 +201,7 @@ class ClockAgreementTest {
 
     private static List<Long> offsetsMs(String errorsInMinutes) {
         return Stream.of(errorsInMinutes.split(" "))
-                .map(minutes -> BOOT_MS + Long.parseLong(minutes) * MINUTE_MS)
+                .map(minutes -> START_MS + Long.parseLong(minutes) * MINUTE_MS)
                 .toList();
     }
 
@@ -228,7 +228,7 @@ class ClockAgreementTest {
     }
 
     private long trueMs() {
-        return BOOT_MS + uptimeMs;
+        return START_MS + uptimeMs;
     }
 
     private long wallMs() {

@@ -206,6 +206,6 @@ class ReturnPlanTest {
 
     private static KeptReplica piece(int broker, long start, long end) {
         return new KeptReplica(
-                broker, ID, "t", 0, KeptReplica.Kind.CUT, start, end, start, false, 0, 1);
+                broker, ID, "t", 0, KeptReplica.Kind.TRUNCATED, start, end, start, false, 0, 1);
     }
 }

@@ -124,10 +124,10 @@ class DeletionProtectionTest {
     private String rejection(MetadataCommand command) {
         CommandResult result = MetadataMachine.preview(cluster.image(), command);
         assertThat(result).isInstanceOf(CommandResult.Refused.class);
-        CommandResult.Refused refused = (CommandResult.Refused) result;
-        assertThat(refused.code()).isEqualTo(ErrorCode.POLICY_VIOLATION);
-        assertThat(refused.toException().reason()).contains(PROTECTION);
-        return refused.toException().reason();
+        CommandResult.Refused rejected = (CommandResult.Refused) result;
+        assertThat(rejected.code()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(rejected.toException().reason()).contains(PROTECTION);
+        return rejected.toException().reason();
     }
 
     private static MetadataCommand setting(ConfigOwner owner, String retentionMs) {

@@ -53,7 +53,7 @@ class SlowDisksTest {
     }
 
     @Test
-    void anotherBrokerIsAvoidedOnlyWhileItKeepsAsking() {
+    void anotherBrokerIsAvoidedOnlyWhileItKeepsRequestingIt() {
         comparison.avoid(2, 0);
 
         assertThat(comparison.disks(9999).avoided()).containsExactly(2);

@@ -41,7 +41,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
-    /** How often a peer is asked while the own clock agrees. */
+    /** How often a peer is queried while the own clock agrees. */
     private static final long REFRESH_MS = 10_000;
 
     private static final int TIMEOUT_MS = 5000;
@@ -64,7 +64,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     private boolean warned;
     private volatile ClockAgreement agreement;
 
-    private record Reading(long bootEpoch, long wallMs, long uptimeMs) {
+    private record Reading(long brokerEpoch, long wallMs, long uptimeMs) {
         long offsetMs() {
             return wallMs - uptimeMs;
         }
@@ -134,7 +134,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         return Instant.ofEpochMilli(millis());
     }
 
-    /** Checks the own clock, and asks the peers whose readings are due. */
+    /** Checks the own clock, and queries the peers whose readings are due. */
     public synchronized void tick() {
         decide();
         Status status = status();
@@ -164,7 +164,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         }
         Reading last = readings.get(peer.id());
         return last == null
-                || last.bootEpoch != peer.bootEpoch()
+                || last.brokerEpoch != peer.bootEpoch()
                 || timer.nowMs() - last.uptimeMs >= REFRESH_MS
                 || !(status instanceof Status.Agreed);
     }

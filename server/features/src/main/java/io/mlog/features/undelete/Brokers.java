@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Asks brokers, including this one, about their kept files. Any thread; blocks. */
+/** Queries brokers, including this one, about their kept files. Any thread; blocks. */
 record Brokers(int self, LocalFiles local, BrokerClient client) {
     /** A response has at most a few ranges for each of a topic's 10,000 partitions. */
     private static final Lane LANE = Lane.json("kept-files", 8 << 20).withRetries();
@@ -60,12 +60,12 @@ record Brokers(int self, LocalFiles local, BrokerClient client) {
 
     Responses<SurveyKeptFiles.Response> survey(
             MetadataImage image, Collection<Integer> ids, SurveyKeptFiles.Request request) {
-        return ask(image, ids, request, () -> local.survey(request), SURVEY_TIMEOUT_MS);
+        return sendToAll(image, ids, request, () -> local.survey(request), SURVEY_TIMEOUT_MS);
     }
 
     Responses<ChangeKeptFiles.Response> change(
             MetadataImage image, Collection<Integer> ids, ChangeKeptFiles.Request request) {
-        return ask(image, ids, request, () -> local.change(request), CHANGE_TIMEOUT_MS);
+        return sendToAll(image, ids, request, () -> local.change(request), CHANGE_TIMEOUT_MS);
     }
 
     /** Waits for a future that is certain to complete, and throws its failure. */
@@ -87,11 +87,11 @@ record Brokers(int self, LocalFiles local, BrokerClient client) {
     static CommandResult.Done done(CommandResult result) {
         return switch (result) {
             case CommandResult.Done done -> done;
-            case CommandResult.Refused refused -> throw refused.toException();
+            case CommandResult.Refused rejected -> throw rejected.toException();
         };
     }
 
-    private <R extends RpcResponse> Responses<R> ask(
+    private <R extends RpcResponse> Responses<R> sendToAll(
             MetadataImage image,
             Collection<Integer> ids,
             RpcRequest<R> request,

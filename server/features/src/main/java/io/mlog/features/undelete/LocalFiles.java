@@ -132,7 +132,7 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
 
     private static Total total(MetadataImage image, KeptReplica log) {
         String cause =
-                log.kind() == KeptReplica.Kind.CUT
+                log.kind() == KeptReplica.Kind.TRUNCATED
                         ? ListDeletedTopics.TRUNCATION
                         : ListDeletedTopics.UNKNOWN_DIRECTORY;
         return new Total(
@@ -146,7 +146,7 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
     private static SurveyKeptFiles.Log log(KeptReplica log) {
         return new SurveyKeptFiles.Log(
                 log.partition(),
-                log.kind().name(),
+                log.kind().wireName(),
                 log.startOffset(),
                 log.endOffset(),
                 log.committedOffset(),

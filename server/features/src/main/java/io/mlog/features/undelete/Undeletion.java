@@ -53,7 +53,7 @@ final class Undeletion {
     private final MetadataImage image;
     private final UndeleteTopic.Request request;
 
-    /** Brokers that have failed a survey of this request; they are not asked again. */
+    /** Brokers that have failed a survey of this request; they are not queried again. */
     private final Set<Integer> unreachable = new TreeSet<>();
 
     /** An entry, with one of the causes of {@link ListDeletedTopics}. */
@@ -187,7 +187,7 @@ final class Undeletion {
                 id,
                 request.topic(),
                 range.partition(),
-                KeptReplica.Kind.valueOf(range.kind()),
+                KeptReplica.Kind.ofWireName(range.kind()),
                 range.startOffset(),
                 range.endOffset(),
                 range.committedOffset(),

@@ -177,7 +177,7 @@ class ClusterClockTest {
                 time);
     }
 
-    private void register(int id, long bootEpoch) {
+    private void register(int id, long brokerEpoch) {
         HostPort address = new HostPort("127.0.0.1", id);
         brokers.put(
                 id,
@@ -185,7 +185,7 @@ class ClusterClockTest {
                         id,
                         "node-" + id,
                         "dir",
-                        bootEpoch,
+                        brokerEpoch,
                         null,
                         address,
                         address,

@@ -35,7 +35,7 @@ class UndeletionsTest {
     @Test
     void theListAddsUpAllBrokersAndNamesThoseThatDoNotRespond() {
         cluster.deleted("orders", 1, 2, 3);
-        cluster.setAside("cut", Kind.CUT, 2);
+        cluster.setAside("cut", Kind.TRUNCATED, 2);
         cluster.silent.add(3);
 
         ListDeletedTopics.Response listed = list(Optional.empty());
@@ -133,7 +133,7 @@ class UndeletionsTest {
 
     @Test
     void truncatedRecordsComeBackWithAWarningAndUnderAFreeName() {
-        TopicId id = cluster.setAside("orders", Kind.CUT, 2);
+        TopicId id = cluster.setAside("orders", Kind.TRUNCATED, 2);
         cluster.create("orders-undeleted", 1);
 
         UndeleteTopic.Response plan = plan("orders");

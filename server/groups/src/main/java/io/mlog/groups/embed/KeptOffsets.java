@@ -26,7 +26,7 @@ public final class KeptOffsets {
         this.context = context;
     }
 
-    /** Takes the cluster's topics, in order, before any request is answered with them. */
+    /** Takes the cluster's topics, in order, before any response uses them. */
     public void topicsChanged(GroupTopics view) {
         synchronized (this) {
             topics = new TopicStates(view);

@@ -3,7 +3,7 @@ package io.mlog.links.copy;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.model.TopicPartition;
 
-/** Tells whether any group still needs the records that a source has deleted. */
+/** Reports whether any group still needs the records that a source has deleted. */
 public interface Readers {
     /**
      * Whether all groups of the source are known, at least one has committed in the partition, and

@@ -44,7 +44,7 @@ final class RollbackChecks {
     /**
      * Throws if the rollback could not finish.
      *
-     * @param goOn is asked before each fetch, and ends the reading of records with false
+     * @param goOn is called before each fetch, and ends the reading of records with false
      * @param unknown receives sentences about what was not checked
      */
     void require(BooleanSupplier goOn, Consumer<String> unknown) {

@@ -44,7 +44,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * What a rollback to Kafka needs from the source, and which of it the source lacks. The migration
- * report, the cutover and the rollback all ask here. Blocks, and changes nothing; one thread.
+ * report, the cutover and the rollback all use this class. Blocks, and changes nothing; one thread.
  *
  * <ul>
  *   <li>Always: versions of the requests that it sends, WRITE on the topics, message format v2, and

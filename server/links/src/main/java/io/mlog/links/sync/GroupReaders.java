@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@link Readers} from the committed offsets in both clusters. A purge usually overtakes
+ * Implements {@link Readers} with the committed offsets in both clusters. A purge usually overtakes
  * many partitions at once, so the last reading is kept. Any broker; guarded by its monitor.
  */
 public final class GroupReaders implements Readers {

@@ -21,7 +21,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Finds out what the link's user may do with the groups of a source. Blocks; changes nothing. */
 public record SourceGroups(Source source) {
-    /** What to tell an operator unless {@link #areAllListed}. */
+    /** What to report to an operator unless {@link #areAllListed}. */
     public static final String HIDDEN =
             "the source may hide groups from the link's user, so their offsets are unknown: grant the user DESCRIBE on the cluster and on all groups";
 

@@ -21,7 +21,7 @@ final class FlushQueue {
         notifyAll();
     }
 
-    /** Adds the targets whose tickets ask for it. No round can begin with only some of them. */
+    /** Adds the targets whose tickets request it. No round can begin with only some of them. */
     synchronized void addWanted(List<FlushTarget> targets) {
         for (FlushTarget target : targets) {
             if (target.ticket().want()) {

@@ -89,7 +89,7 @@ public final class LogRepair {
                         && ++attempts % ATTEMPTS_PER_SURVEY != 0;
         surveyedReports = reports;
         roll = replica.roll();
-        log.health().forget(damage -> segmentOf(damage, log.segments().list()).isEmpty());
+        log.health().forget(corruption -> segmentOf(corruption, log.segments().list()).isEmpty());
         List<Segment> held = new ArrayList<>();
         compactor.pause(true);
         try {
@@ -138,14 +138,14 @@ public final class LogRepair {
 
     private boolean isReported(Segment segment, Segment[] list) {
         return log.health().damages().stream()
-                .anyMatch(damage -> segmentOf(damage, list).orElse(null) == segment);
+                .anyMatch(corruption -> segmentOf(corruption, list).orElse(null) == segment);
     }
 
     /** Empty for corruption that has left the log, and for a small file that a start rebuilt. */
-    private Optional<Segment> segmentOf(Damage damage, Segment[] list) {
-        int at = damage.offset() < 0 ? -1 : LogSegments.floor(list, damage.offset());
+    private Optional<Segment> segmentOf(Damage corruption, Segment[] list) {
+        int at = corruption.offset() < 0 ? -1 : LogSegments.floor(list, corruption.offset());
         for (int i = 0; i < list.length; i++) {
-            if (list[i].path().toString().equals(damage.file())) {
+            if (list[i].path().toString().equals(corruption.file())) {
                 at = i;
             }
         }
@@ -173,15 +173,17 @@ public final class LogRepair {
 
     private SurveyedSegment survey(Segment segment, boolean reuse) throws IOException {
         log.health().check();
-        int cuts = segment.truncationCount();
+        int truncationCount = segment.truncationCount();
         BatchBoundary end = end(segment);
         for (SurveyedSegment known : reuse ? surveys : List.<SurveyedSegment>of()) {
-            if (known.segment() == segment && known.cuts() == cuts && known.end().equals(end)) {
+            if (known.segment() == segment
+                    && known.truncationCount() == truncationCount
+                    && known.end().equals(end)) {
                 return known;
             }
         }
         return new SurveyedSegment(
-                segment, cuts, end, IntactBatches.of(segment, end, log.epochs()));
+                segment, truncationCount, end, IntactBatches.of(segment, end, log.epochs()));
     }
 
     /** A corrupt segment can end before the next one begins. */
@@ -219,7 +221,7 @@ public final class LogRepair {
         log.segments().closed().lock();
         try {
             for (SurveyedSegment each : old) {
-                if (!log.isUnchanged(each.segment(), each.cuts())
+                if (!log.isUnchanged(each.segment(), each.truncationCount())
                         || !end(each.segment()).equals(each.end())) {
                     throw new RepairedSegment.Outdated();
                 }
@@ -237,8 +239,8 @@ public final class LogRepair {
             }
             replacements.incrementAndGet();
             log.health()
-                    .forget(damage ->
-                            segmentOf(damage, before).filter(segments::contains).isPresent());
+                    .forget(corruption ->
+                            segmentOf(corruption, before).filter(segments::contains).isPresent());
         } finally {
             log.segments().closed().unlock();
         }

@@ -12,10 +12,11 @@ import java.util.List;
 /**
  * A segment whose batches were all checked.
  *
- * @param cuts the segment's number of truncations at that time
+ * @param truncationCount the segment's number of truncations at that time
  * @param end its size, and the offset at which the next segment begins
  */
-record SurveyedSegment(Segment segment, int cuts, BatchBoundary end, IntactBatches intact) {
+record SurveyedSegment(
+        Segment segment, int truncationCount, BatchBoundary end, IntactBatches intact) {
     /** The parts with corrupt or missing batches that end after {@code startOffset}. */
     List<Run> holes(long startOffset) {
         List<Run> holes = new ArrayList<>();

@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The intact batches of a segment or cut file that was set aside. It may be corrupt anywhere.
+ * The intact batches of a segment or truncation file that was set aside. It may be corrupt
+ * anywhere.
  *
  * @param lastEpoch the highest leader epoch of the batches
  */

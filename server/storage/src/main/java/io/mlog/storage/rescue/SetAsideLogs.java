@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
 
 /**
  * The records that a broker has set aside: the segments in {@code NAME.unknown.N} directories, and
- * the files {@code OFFSET-cut-N.log}. They can be the only copy. A file is therefore deleted only
- * on request, or when a kept directory durably has every byte of it.
+ * the truncation files {@code OFFSET-cut-N.log}. They can be the only copy. A file is therefore
+ * deleted only on request, or when a kept directory durably has every byte of it.
  *
  * <p>All methods block. Any thread, but the caller orders the calls that copy or delete.
  */
@@ -41,7 +41,7 @@ public final class SetAsideLogs {
     /**
      * The partition from which files came.
      *
-     * @param truncated whether they are cut files
+     * @param truncated whether they are truncation files
      */
     public record Origin(PartitionName name, boolean truncated) {}
 
@@ -80,13 +80,14 @@ public final class SetAsideLogs {
         try {
             PartitionName name = null;
             for (Path file : store.exists(nameFile(child)) ? store.list(child) : List.<Path>of()) {
-                boolean cut = SegmentFiles.isCutFile(file);
-                if (cut || (unknown && isSegment(file))) {
+                boolean truncated = SegmentFiles.isCutFile(file);
+                if (truncated || (unknown && isSegment(file))) {
                     name =
                             name == null
                                     ? PartitionDirectories.readName(store, nameFile(child))
                                     : name;
-                    found.computeIfAbsent(new Origin(name, cut), _ -> new ArrayList<>()).add(file);
+                    found.computeIfAbsent(new Origin(name, truncated), _ -> new ArrayList<>())
+                            .add(file);
                 }
             }
         } catch (NoSuchFileException | DamagedFileException _) {

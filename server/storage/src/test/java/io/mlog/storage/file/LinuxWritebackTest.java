@@ -13,11 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 @EnabledOnOs(OS.LINUX)
 class LinuxWritebackTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void aWritebackStartsAndItsFailuresAreNotThrown() throws IOException {
-        Path path = folder.resolve("segment");
+        Path path = directory.resolve("segment");
         try (StoreFile file = new RealFileStore().open(path, FileStore.Open.CREATE)) {
             file.write(ByteBuffer.allocate(20_000), 0);
 

@@ -22,11 +22,11 @@ class RealFileShrinkerTest {
     private final List<Runnable> background = new ArrayList<>();
     private final RealFileShrinker shrinker = shrinker(Long.MIN_VALUE);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void aLargeFileLosesItsNameAtOnceAndShrinksInTheBackground() throws IOException {
-        Path path = folder.resolve("segment");
+        Path path = directory.resolve("segment");
         try (StoreFile observed = large(path)) {
             shrinker.delete(store, path);
             assertThat(path).doesNotExist();
@@ -40,21 +40,21 @@ class RealFileShrinkerTest {
 
     @Test
     void dataThatHasAnotherNameStaysWhole() throws IOException {
-        Path backup = folder.resolve("backup");
+        Path backup = directory.resolve("backup");
         large(backup).close();
 
-        shrinker.delete(store, Files.createLink(folder.resolve("hard"), backup));
-        shrinker.delete(store, Files.createSymbolicLink(folder.resolve("soft"), backup));
-        shrinker.delete(store, folder.resolve("missing"));
+        shrinker.delete(store, Files.createLink(directory.resolve("hard"), backup));
+        shrinker.delete(store, Files.createSymbolicLink(directory.resolve("soft"), backup));
+        shrinker.delete(store, directory.resolve("missing"));
         background.forEach(Runnable::run);
 
-        assertThat(store.list(folder)).containsExactly(backup);
+        assertThat(store.list(directory)).containsExactly(backup);
         assertThat(Files.size(backup)).isEqualTo(SIZE);
     }
 
     @Test
     void oneThreadServesALimitedNumberOfFiles() throws IOException {
-        Path path = folder.resolve("segment");
+        Path path = directory.resolve("segment");
         for (int i = 0; i < RealFileShrinker.MAX_FILES; i++) {
             large(path).close();
             shrinker.delete(store, path);
@@ -70,7 +70,7 @@ class RealFileShrinkerTest {
 
     @Test
     void noFileWaitsOnADiskThatIsNearlyFull() throws IOException {
-        Path path = folder.resolve("segment");
+        Path path = directory.resolve("segment");
         large(path).close();
 
         shrinker(Long.MAX_VALUE).delete(store, path);
@@ -82,7 +82,7 @@ class RealFileShrinkerTest {
     @Test
     void aSegmentThatIsStillReadDoesNotShrinkWithItsDirectory() throws IOException {
         FileStore cache = new FileCache(new RealFileStore(shrinker), 2, Runnable::run);
-        Path log = Files.createDirectory(folder.resolve("orders-0"));
+        Path log = Files.createDirectory(directory.resolve("orders-0"));
         large(log.resolve("1.log")).close();
         try (StoreFile unused = large(log.resolve("0.log"));
                 StoreFile read = cache.openCached(log.resolve("1.log"), FileStore.Open.READ)) {

@@ -152,7 +152,7 @@ class FileDumpTest {
                     .containsEntry("directoryId", disk.directory.directoryId());
             dump(disk, Disk.ROOT.resolve("boot-epoch"), false);
             assertThat(lines.getLast().fields())
-                    .containsEntry("bootEpoch", disk.directory.bootEpoch());
+                    .containsEntry("bootEpoch", disk.directory.brokerEpoch());
             dump(disk, Disk.ROOT.resolve("clean-stop"), false);
             assertThat(lines.getFirst().fields()).containsEntry("kind", "stop marker");
             dump(disk, Disk.LOG_DIR.resolve("producers-00000000000000000011.snapshot"), false);

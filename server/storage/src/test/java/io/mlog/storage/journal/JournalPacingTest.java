@@ -105,7 +105,7 @@ class JournalPacingTest {
         try (JournaledDisk journaled = journaled(8 << 20)) {
             List<PartitionLog> logs = logsWithAnEntry(journaled, 10);
 
-            // The clock stands still, so no pause ever ends.
+            // The clock does not advance, so no pause ever ends.
             for (int i = 0; i < 5000; i++) {
                 append(journaled, logs.get(i % 10), "v");
                 journaled.maintain();

@@ -132,7 +132,7 @@ final class HeldCopyTest {
     }
 
     @Test
-    void aGapBatchIsCutToTheMissingOffsets() throws IOException {
+    void aGapBatchIsTrimmedToTheMissingOffsets() throws IOException {
         keep(holder, 0, 5);
         keep(holder, 10, 15);
         ByteBuffer gap = ByteBuffer.allocate(BatchHeader.SIZE);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Unknown directories and cut files become logs, and no byte of them is lost on the way. */
+/** Unknown directories and truncation files become logs, and no byte of them is lost on the way. */
 final class SetAsideLogsTest {
     private Disk disk = Disk.small();
 
@@ -78,12 +78,12 @@ final class SetAsideLogsTest {
     }
 
     @Test
-    void ofDivergingCutFilesOneComesBackAndTheOtherStays() throws IOException {
+    void ofDivergingTruncationFilesOneComesBackAndTheOtherStays() throws IOException {
         disk.appendMany(8);
-        cutFrom(2);
+        truncateFrom(2);
         disk.append(1, "other");
         disk.append(1, "history");
-        Path diverging = cutFrom(2);
+        Path diverging = truncateFrom(2);
 
         copy();
 
@@ -92,9 +92,9 @@ final class SetAsideLogsTest {
     }
 
     @Test
-    void aCutFileMayBeginBelowTheOffsetInItsName() throws IOException {
+    void aTruncationFileMayBeginBelowTheOffsetInItsName() throws IOException {
         disk.append("a", "b");
-        cutFrom(1);
+        truncateFrom(1);
 
         copy();
 
@@ -104,7 +104,7 @@ final class SetAsideLogsTest {
     @Test
     void aCorruptBatchIsLeftOutAndItsFileStays() throws IOException {
         disk.appendMany(7);
-        Path file = cutFrom(0);
+        Path file = truncateFrom(0);
         disk.store.flipBit(file, disk.sizeOf(file) / 2, 3);
 
         assertThat(logs().ranges(files()))
@@ -129,7 +129,7 @@ final class SetAsideLogsTest {
         disk.appendMany(1);
         disk.log.append(Returned.transactional(2, nowMs), 0, nowMs);
         disk.log.append(new MarkerBatch(2, (short) 0, true, 0).encode(nowMs), 0, nowMs);
-        disk.store.flipBit(cutFrom(0), markerPosition + 65, 1);
+        disk.store.flipBit(truncateFrom(0), markerPosition + 65, 1);
 
         copy();
 
@@ -141,7 +141,7 @@ final class SetAsideLogsTest {
     @Test
     void aCopyThatDoesNotFitChangesNothing() throws IOException {
         disk.appendMany(8);
-        Path file = cutFrom(0);
+        Path file = truncateFrom(0);
         disk.faults().capacityBytes(disk.store.usedBytes(Disk.ROOT) + 100);
 
         assertThatThrownBy(this::copy).hasMessageContaining("free disk space");
@@ -151,9 +151,9 @@ final class SetAsideLogsTest {
     }
 
     @Test
-    void deletingCutFilesLeavesTheLog() throws IOException {
+    void deletingTruncationFilesLeavesTheLog() throws IOException {
         disk.appendMany(8);
-        cutFrom(5);
+        truncateFrom(5);
 
         logs().delete(files());
 
@@ -161,7 +161,7 @@ final class SetAsideLogsTest {
         assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 5));
     }
 
-    private Path cutFrom(long offset) {
+    private Path truncateFrom(long offset) {
         Path file = disk.log.keepCopyFrom(offset);
         disk.log.truncateTo(offset);
         return file;

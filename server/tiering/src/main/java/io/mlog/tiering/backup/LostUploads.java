@@ -201,7 +201,7 @@ final class LostUploads {
 
     /**
      * Also empty for a partition that was added after the recovery. The lost voters may have added
-     * it too, and its epochs would not tell their objects apart.
+     * it too, and its epochs would not distinguish their objects.
      */
     private static Optional<PartitionImage> knownAtRecovery(
             TopicIdPartition id, MetadataImage image) {

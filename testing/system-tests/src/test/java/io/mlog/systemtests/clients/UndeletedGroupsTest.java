@@ -29,7 +29,7 @@ class UndeletedGroupsTest {
     private static final String RESCUED = "rescued";
 
     @Test
-    void groupsContinueUnderANewNameAfterARestart(@TempDir Path directory) throws Exception {
+    void groupsContinueUnderAnotherNameAfterARestart(@TempDir Path directory) throws Exception {
         try (TestBroker broker = TestBroker.in(directory.resolve("data"))) {
             broker.start();
             try (Scene scene = new Scene(broker.address(), 1, directory)) {

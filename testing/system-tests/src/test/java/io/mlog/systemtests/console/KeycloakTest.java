@@ -23,7 +23,7 @@ final class KeycloakTest extends SingleSignOnTest {
     String siteOf(TestBroker target, SecureFiles security) throws Exception {
         Nginx nginx =
                 new Nginx(
-                        folder.resolve("nginx"),
+                        directory.resolve("nginx"),
                         target.address(),
                         Optional.of(security.nodePem(1)));
         begun.push(nginx);
@@ -42,7 +42,7 @@ final class KeycloakTest extends SingleSignOnTest {
                                 mvn -q -B dependency:copy -Dartifact=org.keycloak:keycloak-quarkus-dist:%2$s:tar.gz -DoutputDirectory=.
                                 tar xzf keycloak-quarkus-dist-%2$s.tar.gz
                                 """
-                                        .formatted(folder, VERSION)))
+                                        .formatted(directory, VERSION)))
                 .ok();
         int port = Ports.free(1).getFirst();
         // The local cache opens no port. Keycloak probes D-Bus, so it gets an address that does not
@@ -54,7 +54,7 @@ final class KeycloakTest extends SingleSignOnTest {
                                                 + port)
                                 .env(
                                         "DBUS_SYSTEM_BUS_ADDRESS",
-                                        "unix:path=" + folder.resolve("absent"))
+                                        "unix:path=" + directory.resolve("absent"))
                                 .env("KC_BOOTSTRAP_ADMIN_USERNAME", "admin")
                                 .env("KC_BOOTSTRAP_ADMIN_PASSWORD", PASSWORD)),
                 "Listening on");
@@ -117,10 +117,10 @@ final class KeycloakTest extends SingleSignOnTest {
         return shell(script)
                 .env(
                         "PATH",
-                        folder.resolve("keycloak-" + VERSION + "/bin")
+                        directory.resolve("keycloak-" + VERSION + "/bin")
                                 + ":"
                                 + System.getenv("PATH"))
-                .env("KC_OPTS", "-XX:TieredStopAtLevel=1 -Duser.home=" + folder)
+                .env("KC_OPTS", "-XX:TieredStopAtLevel=1 -Duser.home=" + directory)
                 .env("KC_CLI_PASSWORD", PASSWORD);
     }
 }

@@ -37,7 +37,7 @@ class SingleSignOnTest {
     static final String PASSWORD = "the password at the provider";
 
     final Deque<AutoCloseable> begun = new ArrayDeque<>();
-    Path folder;
+    Path directory;
     Browser browser;
     private TestBroker broker;
     private SecureFiles files;
@@ -48,7 +48,7 @@ class SingleSignOnTest {
      * Returns its issuer.
      */
     String startProvider(String site) throws Exception {
-        Path members = Files.createDirectories(folder.resolve("members"));
+        Path members = Files.createDirectories(directory.resolve("members"));
         Files.createFile(members.resolve("ann"));
         Files.createFile(members.resolve("ben"));
         String port = Ports.free(1).getFirst().toString();
@@ -82,17 +82,17 @@ class SingleSignOnTest {
     }
 
     void removeFromGroup(String user) throws Exception {
-        Files.delete(folder.resolve("members").resolve(user));
+        Files.delete(directory.resolve("members").resolve(user));
     }
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
+        directory = temporary;
         browser = new Browser();
         begun.push(browser);
-        broker = TestBroker.in(folder.resolve("data"));
+        broker = TestBroker.in(directory.resolve("data"));
         begun.push(broker);
-        files = SecureFiles.secure(folder.resolve("security"), broker);
+        files = SecureFiles.secure(directory.resolve("security"), broker);
         site = siteOf(broker, files);
         String issuer = startProvider(site);
         broker.start(
@@ -155,7 +155,7 @@ class SingleSignOnTest {
                     .contains("User:sso:ann", "Group:/billing", "Role:billing", "billing.invoices")
                     .doesNotContain("salaries");
         }
-        Path saved = folder.resolve("config/mlog/contexts/company.login");
+        Path saved = directory.resolve("config/mlog/contexts/company.login");
         assertThat(Files.getPosixFilePermissions(saved))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         String first = run("mlog token").ok().out().strip();
@@ -185,7 +185,7 @@ class SingleSignOnTest {
     Launch shell(String script) {
         return Launch.of("sh", "-ec", script)
                 .env("PATH", Checkout.root().resolve("bin") + ":" + System.getenv("PATH"))
-                .env("XDG_CONFIG_HOME", folder.resolve("config").toString())
+                .env("XDG_CONFIG_HOME", directory.resolve("config").toString())
                 .env("MLOG_CONTEXT", "");
     }
 

@@ -37,13 +37,13 @@ final class WhoIsConnectedTest {
     private static final String MARKUP = "<img src=x onerror=window.ran=1>";
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private Path folder;
+    private Path directory;
     private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
-        folder = directory;
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
         broker = TestBroker.in(directory.resolve("data"));
         broker.start();
         admin = AdminClient.connect(broker.address());

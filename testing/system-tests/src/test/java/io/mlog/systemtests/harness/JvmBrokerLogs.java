@@ -33,7 +33,7 @@ final class JvmBrokerLogs extends TurboFilter {
                 .addIfAbsent(INSTANCE);
     }
 
-    /** A null message asks whether the level is enabled. */
+    /** A null message checks whether the level is enabled. */
     @Override
     public FilterReply decide(
             @Nullable Marker marker,

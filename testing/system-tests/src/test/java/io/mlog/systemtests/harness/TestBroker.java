@@ -235,7 +235,7 @@ public sealed class TestBroker implements AutoCloseable permits BrokerProcess {
     }
 
     /** Whether its Raft port responds to a plaintext call, if only with an error. */
-    public boolean answersRaftInClear() throws IOException {
+    public boolean respondsToPlaintextRaft() throws IOException {
         try (RawConnection raft = RawConnection.to(raftPort, STOP_LIMIT)) {
             try {
                 raft.send("mlograf1".getBytes(StandardCharsets.US_ASCII));

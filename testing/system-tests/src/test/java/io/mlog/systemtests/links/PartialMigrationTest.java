@@ -76,7 +76,7 @@ final class PartialMigrationTest {
         kafka.commit(name, input, 0, 10);
         kafka.commit(name, moved, 0, 10);
         mlog.awaitCopy(kafka, moved);
-        cutOver(output + "," + moved);
+        runCutover(output + "," + moved);
         mlog.produce(moved, 50, 80);
         mlog.commit(name, input, 0, 90);
         mlog.commit(name, moved, 0, 70);
@@ -107,7 +107,7 @@ final class PartialMigrationTest {
                     () ->
                             stayed.poll(Duration.ofMillis(50)).isEmpty()
                                     && !stayed.assignment().isEmpty());
-            cutOver(output);
+            runCutover(output);
             mlog.produce(output, 0, 20);
             mlog.commit(name, output, 0, 20);
 
@@ -124,7 +124,7 @@ final class PartialMigrationTest {
     void aRecordThatKafkaWouldRejectPreventsTheRollbackBeforeAnyChange() throws Exception {
         String limit = "message.timestamp.before.max.ms";
         configure(kafka, Map.of(limit, "3600000", "max.message.bytes", "2000"));
-        assertThat(cutOver(output).out()).contains("once a new record is older than");
+        assertThat(runCutover(output).out()).contains("once a new record is older than");
         configure(mlog, Map.of(limit, Long.toString(Long.MAX_VALUE), "max.message.bytes", "9000"));
         try (var producer = KafkaClients.producer(mlog.address(), Map.of())) {
             var record =
@@ -150,12 +150,12 @@ final class PartialMigrationTest {
     }
 
     @Test
-    void aSecondClusterCannotCutOverTheSameTopic(@TempDir Path directory) throws Exception {
+    void aSecondClusterCannotRunACutoverOfTheSameTopic(@TempDir Path directory) throws Exception {
         try (TestBroker other = TestBroker.in(directory);
                 Site second = Site.at(other.address())) {
             other.start();
             second.link(name, kafka, output);
-            cutOver(output);
+            runCutover(output);
 
             second.awaitOutput("another cutover has fenced " + output, "link", "describe", name);
             assertThat(second.mlog("link", "cutover", name, "--yes").err())
@@ -168,7 +168,7 @@ final class PartialMigrationTest {
 
     @Test
     void aFenceThatHasVanishedIsReportedButNotSetAgain() throws Exception {
-        cutOver(output);
+        runCutover(output);
         configure(kafka, Map.of("max.message.bytes", "5000"));
 
         mlog.awaitOutput(
@@ -209,7 +209,7 @@ final class PartialMigrationTest {
         new TieredTopic(site.admin(), output, "").set(configs);
     }
 
-    private Ran cutOver(String topics) throws Exception {
+    private Ran runCutover(String topics) throws Exception {
         return mlog.mlog("link", "cutover", name, "--topics", topics, "--yes").ok();
     }
 

@@ -166,7 +166,7 @@ final class UnusualSourceTest {
     @Test
     void aRollbackThatFailsBeforeItsFirstRecordRestoresBothClusters() throws Exception {
         kafka.createTopic(topic, 1);
-        cutOver(mlog);
+        runCutover(mlog);
         mlog.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
         mlog.produce(topic, 0, 4);
         relay.reject(ApiKeys.CREATE_PARTITIONS, Errors.POLICY_VIOLATION);
@@ -180,7 +180,7 @@ final class UnusualSourceTest {
     @Test
     void anUnfinishedRollbackIsReportedAndCanBeAbortedAndRepeatedLater() throws Exception {
         kafka.createTopic(topic, 1);
-        cutOver(mlog);
+        runCutover(mlog);
         try (var producer = openTransaction(mlog.address(), Map.of(), topic)) {
             producer.commitTransaction();
         }
@@ -233,7 +233,7 @@ final class UnusualSourceTest {
                     "cleanup.policy=compact",
                     "segment.ms=200",
                     "min.cleanable.dirty.ratio=0.001");
-            cutOver(target);
+            runCutover(target);
             leadOnNodeOne(cluster, target);
             RawLog log = new RawLog(target, topic);
             log.writeBatch("none", 10);
@@ -422,7 +422,7 @@ final class UnusualSourceTest {
                 .ok();
     }
 
-    private void cutOver(Site target) throws Exception {
+    private void runCutover(Site target) throws Exception {
         link(target);
         target.mlog("link", "cutover", topic, "--yes").ok();
     }

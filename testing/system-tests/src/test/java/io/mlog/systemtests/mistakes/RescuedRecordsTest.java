@@ -204,12 +204,12 @@ class RescuedRecordsTest {
             broker.start();
             Why why = new Why(broker.address());
             try (AdminClient admin = AdminClient.connect(broker.address())) {
-                var cut =
+                var truncated =
                         admin.deletedTopics().list(Optional.empty()).entries().stream()
                                 .filter(entry -> entry.cause().equals("truncation"))
                                 .toList();
-                assertThat(cut).hasSize(1);
-                String id = cut.getFirst().topicId().toString();
+                assertThat(truncated).hasSize(1);
+                String id = truncated.getFirst().topicId().toString();
                 why.shell("mlog topic discard orders --set-aside --yes --id=" + id).ok();
                 Await.until(
                         LIMIT,

@@ -59,13 +59,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FailedJobsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private Path folder;
+    private Path directory;
     private TestBroker broker;
     private AdminClient admin;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
-        folder = directory;
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
         broker = TestBroker.in(directory.resolve("data")).flag("--retention-ms=7d");
         broker.start();
         admin = AdminClient.connect(broker.address());
@@ -344,7 +344,7 @@ final class FailedJobsTest {
                 .filteredOn(each -> each.name().equals("stuck"))
                 .extracting(Finding::cause)
                 .containsExactly("DEAD_LETTER_TOPIC");
-        Path command = folder.resolve("command.sh");
+        Path command = directory.resolve("command.sh");
 
         try (Browser browser = new Browser()) {
             browser.visit("http://" + broker.address() + "/groups?name=stuck")

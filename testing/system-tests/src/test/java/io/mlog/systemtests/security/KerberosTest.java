@@ -64,7 +64,7 @@ final class KerberosTest {
             default = STDERR
             """;
 
-    private static Path folder;
+    private static Path directory;
     private static Child kdc;
     private static BrokerProcess broker;
     private static SecureFiles files;
@@ -75,11 +75,11 @@ final class KerberosTest {
         Tools.requireOrSkip(
                 Files.exists(PROGRAMS.resolve("sbin/krb5kdc")),
                 "MIT Kerberos is missing: run .ci/install");
-        folder = temporary;
+        directory = temporary;
         Path configuration =
                 Files.writeString(
-                        folder.resolve("krb5.conf"),
-                        CONFIGURATION.formatted(Ports.free(1).getFirst(), folder));
+                        directory.resolve("krb5.conf"),
+                        CONFIGURATION.formatted(Ports.free(1).getFirst(), directory));
         System.setProperty(JAVA_CONFIGURATION, configuration.toString());
         // The Java client resolves the broker's address to localhost, and librdkafka does not.
         run("""
@@ -99,16 +99,16 @@ final class KerberosTest {
         Await.until(LIMIT, "the KDC", () -> kdc.output().contains("commencing operation"));
 
         broker =
-                BrokerProcess.in(folder.resolve("data"))
-                        .environment("JAVA_HOME", folder.resolve("runtime").toString());
-        files = SecureFiles.secure(folder.resolve("security"), broker);
+                BrokerProcess.in(directory.resolve("data"))
+                        .environment("JAVA_HOME", directory.resolve("runtime").toString());
+        files = SecureFiles.secure(directory.resolve("security"), broker);
         broker.start(
-                "--kerberos-keytab=" + folder.resolve("broker.keytab"),
+                "--kerberos-keytab=" + directory.resolve("broker.keytab"),
                 "--kerberos-principal=kafka/localhost@MLOG.TEST",
                 "--kerberos-rules=RULE:[1:$1]/L,RULE:[2:$1](shop)",
                 "--login-lifetime-ms=2000");
         assertThat(Path.of("/proc/" + broker.process().pid() + "/exe").toRealPath())
-                .startsWith(folder);
+                .startsWith(directory);
         for (String user : List.of("ann", "shop")) {
             files.mlog("topic", "create", user).ok();
             files.mlog("acl", "add", "--user", user, "--operation", "write", "--topic", user).ok();
@@ -174,7 +174,7 @@ final class KerberosTest {
                         service,
                         "sasl.jaas.config",
                         "com.sun.security.auth.module.Krb5LoginModule required refreshKrb5Config=true useKeyTab=true keyTab=\"%s/%s.keytab\" principal=\"%s\";"
-                                .formatted(folder, principal.split("/", 2)[0], principal)));
+                                .formatted(directory, principal.split("/", 2)[0], principal)));
         return KafkaClients.producer(broker.address(), settings);
     }
 
@@ -183,10 +183,10 @@ final class KerberosTest {
     }
 
     private static Launch shell(String script) {
-        return Launch.of("sh", "-ec", "cd '%s'; %s".formatted(folder, script))
+        return Launch.of("sh", "-ec", "cd '%s'; %s".formatted(directory, script))
                 .env("PATH", "%1$s/bin:%1$s/sbin:%2$s".formatted(PROGRAMS, System.getenv("PATH")))
-                .env("KRB5_CONFIG", folder + "/krb5.conf")
-                .env("KRB5_KDC_PROFILE", folder + "/krb5.conf")
-                .env("KRB5CCNAME", "FILE:" + folder + "/tickets");
+                .env("KRB5_CONFIG", directory + "/krb5.conf")
+                .env("KRB5_KDC_PROFILE", directory + "/krb5.conf")
+                .env("KRB5CCNAME", "FILE:" + directory + "/tickets");
     }
 }

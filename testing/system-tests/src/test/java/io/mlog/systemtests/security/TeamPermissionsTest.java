@@ -61,7 +61,7 @@ final class TeamPermissionsTest {
               - {principal: "Group:contractors", topic: pay, prefix: true, deny: [WRITE]}
             """;
 
-    private static Path folder;
+    private static Path directory;
     private static TestIssuer issuer;
     private static TestCluster cluster;
     private static Logins logins;
@@ -94,10 +94,10 @@ final class TeamPermissionsTest {
 
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
+        directory = temporary;
         issuer = new TestIssuer();
-        cluster = TestCluster.in(folder, 3);
-        logins = Logins.securing(folder.resolve("security"), cluster);
+        cluster = TestCluster.in(directory, 3);
+        logins = Logins.securing(directory.resolve("security"), cluster);
         files = logins.files();
         cluster.nodes()
                 .forEach(node ->
@@ -308,7 +308,7 @@ final class TeamPermissionsTest {
                 "apply",
                 "--yes",
                 "-f",
-                Files.writeString(folder.resolve("cluster.yaml"), manifest).toString());
+                Files.writeString(directory.resolve("cluster.yaml"), manifest).toString());
     }
 
     private static AdminClient connect(String token) {

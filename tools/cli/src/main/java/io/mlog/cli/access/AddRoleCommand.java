@@ -44,7 +44,7 @@ final class AddRoleCommand implements Callable<Integer> {
         List<RoleMember> added = RoleCommand.members(spec, role, members);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             boolean inUse = admin.alterRoles(added, List.of()).inUse();
-            RoleCommand.tell("added", added, spec, output);
+            RoleCommand.print("added", added, spec, output);
             AclForms.warnUnless(inUse, spec);
         }
         return 0;

@@ -78,7 +78,7 @@ final class RemoveRoleCommand implements Callable<Integer> {
                 return 1;
             }
             admin.alterRoles(List.of(), removed);
-            RoleCommand.tell("removed", removed, spec, output);
+            RoleCommand.print("removed", removed, spec, output);
         }
         return 0;
     }

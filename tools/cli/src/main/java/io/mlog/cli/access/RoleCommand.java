@@ -52,7 +52,7 @@ public final class RoleCommand {
         return listing;
     }
 
-    static void tell(
+    static void print(
             String done, List<RoleMember> members, CommandSpec command, OutputOption output) {
         if (output.isJson()) {
             listing(members).print(command, output, "");

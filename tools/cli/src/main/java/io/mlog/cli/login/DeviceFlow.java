@@ -24,7 +24,7 @@ record DeviceFlow(ProviderHttp http, Provider provider, String clientId, Pause p
         void seconds(long seconds) throws InterruptedException;
     }
 
-    /** {@code instruction} receives the sentence that tells the user what to do. */
+    /** {@code instruction} receives the sentence that explains the next step to the user. */
     Tokens run(String scopes, Consumer<String> instruction)
             throws IOException, InterruptedException {
         // Keycloak requires PKCE here if the client enforces it, and other providers ignore it.

@@ -107,7 +107,7 @@ public final class LoginCommand implements Callable<Integer> {
                 AdminClient.connect(connection(settings, SavedLogin.tokenOf(tokens)))) {
             DescribeCaller.Response caller = admin.describeCaller();
             saved.save(origin, tokens, receivedMs);
-            WhoAmICommand.tell("logged in as ", caller, output);
+            WhoAmICommand.print("logged in as ", caller, output);
         }
         if (tokens.refresh().isEmpty()) {
             say(

@@ -25,12 +25,12 @@ public final class WhoAmICommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            tell("", admin.describeCaller(), output);
+            print("", admin.describeCaller(), output);
         }
         return 0;
     }
 
-    static void tell(String beginning, DescribeCaller.Response caller, OutputOption output) {
+    static void print(String beginning, DescribeCaller.Response caller, OutputOption output) {
         String text =
                 beginning
                         + Printable.of(caller.principal())

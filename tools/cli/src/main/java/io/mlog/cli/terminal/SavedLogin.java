@@ -152,7 +152,7 @@ public final class SavedLogin {
     }
 
     /**
-     * Deletes the tokens, and asks the provider to revoke the refresh token.
+     * Deletes the tokens, and requests that the provider revoke the refresh token.
      *
      * @return why the provider has not confirmed that; empty if it has, or if there was nothing to
      *     revoke

@@ -69,7 +69,7 @@ final class AcceptLossCommand implements Callable<Integer> {
             }
             var request = new AcceptCorruption.Request(name, partition, force);
             for (DescribeCluster.Node node : replicas) {
-                ask(
+                send(
                                 node.id(),
                                 node.equals(replicas.getFirst()),
                                 () -> admin.inspect().query(node.addr(), request))
@@ -82,7 +82,7 @@ final class AcceptLossCommand implements Callable<Integer> {
     }
 
     /** Empty for a follower whose release cannot accept a loss, so that the others still do. */
-    static Optional<AcceptCorruption.Response> ask(
+    static Optional<AcceptCorruption.Response> send(
             String nodeId, boolean leader, Supplier<AcceptCorruption.Response> request) {
         try {
             return Optional.of(request.get());

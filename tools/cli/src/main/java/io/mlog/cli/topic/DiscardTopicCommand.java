@@ -92,7 +92,7 @@ final class DiscardTopicCommand implements Callable<Integer> {
             int exit = discards.run(entries);
             List<Discard> earlier =
                     listed.discards().stream().filter(each -> selects(each.topicId())).toList();
-            earlier.forEach(each -> discards.tell(each, List.of()));
+            earlier.forEach(each -> discards.print(each, List.of()));
             if (setAside && !listed.unreachable().isEmpty()) {
                 say(
                         "Data that is set aside on %s may remain: repeat the command when every broker is online."

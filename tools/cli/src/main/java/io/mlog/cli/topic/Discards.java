@@ -30,7 +30,7 @@ record Discards(DeletedTopics deleted, OutputOption output, Duration maxWait) {
         }
         for (Entry each : entries) {
             Discard none = new Discard(each.topic(), each.topicId(), List.of(), false);
-            tell(
+            print(
                     pending.getOrDefault(each.topicId(), none),
                     each.isSetAside() ? first.unreachable() : List.of());
         }
@@ -38,7 +38,7 @@ record Discards(DeletedTopics deleted, OutputOption output, Duration maxWait) {
     }
 
     /** Prints the state of one discard. */
-    void tell(Discard discard, List<String> unreachable) {
+    void print(Discard discard, List<String> unreachable) {
         String text = "discarded %s (ID %s)".formatted(discard.topic(), discard.topicId());
         String places = DeletedText.places(discard);
         if (!places.isEmpty()) {

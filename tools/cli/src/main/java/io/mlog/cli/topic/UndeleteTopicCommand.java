@@ -64,14 +64,14 @@ final class UndeleteTopicCommand implements Callable<Integer> {
                     admin.deletedTopics().planUndelete(name, entry.id(), newName);
             plan.warnings().forEach(warning -> say("Warning: " + warning));
             if (dryRun) {
-                tell(plan.done() ? "already undeleted" : "would undelete", plan);
+                print(plan.done() ? "already undeleted" : "would undelete", plan);
                 return 0;
             }
             if (!plan.warnings().isEmpty() && !confirmation.ask(connect, admin)) {
                 return 1;
             }
             UndeleteTopic.Response result = undelete(admin.deletedTopics(), plan);
-            tell(plan.done() ? "already undeleted" : "undeleted", result);
+            print(plan.done() ? "already undeleted" : "undeleted", result);
             result.waitingFor().forEach(this::say);
             return result.waitingFor().isEmpty() ? 0 : 1;
         }
@@ -98,7 +98,7 @@ final class UndeleteTopicCommand implements Callable<Integer> {
                 result.waitingFor());
     }
 
-    private void tell(String verb, UndeleteTopic.Response result) {
+    private void print(String verb, UndeleteTopic.Response result) {
         String as = result.newName().equals(result.topic()) ? "" : " as " + result.newName();
         String size = dryRun ? " with " + Plural.of(result.partitions(), "partition") : "";
         output.tell(

@@ -65,7 +65,7 @@ final class DeviceFlowTest {
     }
 
     @Test
-    void theIntervalGrowsWhenTheProviderAsksOrFails() throws Exception {
+    void theIntervalGrowsWhenTheProviderRequestsItOrFails() throws Exception {
         assertThat(run("authorization_pending", "slow_down", "outage").access()).isEqualTo("token");
         assertThat(pauses).containsExactly(2L, 2L, 7L, 12L);
         assertThat(said).containsExactly("Open https://login.invalid and confirm the code ABCD.");

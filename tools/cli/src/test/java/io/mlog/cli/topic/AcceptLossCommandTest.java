@@ -12,21 +12,21 @@ import org.junit.jupiter.api.Test;
 class AcceptLossCommandTest {
     @Test
     void aFollowerOfAnOlderReleaseIsSkipped() {
-        assertThat(AcceptLossCommand.ask("node-2", false, failing(ErrorCode.UNKNOWN_TYPE)))
+        assertThat(AcceptLossCommand.send("node-2", false, failing(ErrorCode.UNKNOWN_TYPE)))
                 .isEmpty();
     }
 
     @Test
     void aLeaderOfAnOlderReleaseMustBeUpgraded() {
         assertThatThrownBy(() ->
-                        AcceptLossCommand.ask("node-1", true, failing(ErrorCode.UNKNOWN_TYPE)))
+                        AcceptLossCommand.send("node-1", true, failing(ErrorCode.UNKNOWN_TYPE)))
                 .hasMessageContainingAll("node-1 runs an older version", "upgrade it");
     }
 
     @Test
     void anotherErrorOfAFollowerEndsTheCommand() {
         assertThatThrownBy(() ->
-                        AcceptLossCommand.ask("node-2", false, failing(ErrorCode.STORAGE_ERROR)))
+                        AcceptLossCommand.send("node-2", false, failing(ErrorCode.STORAGE_ERROR)))
                 .hasMessageContaining("the reason");
     }
 

@@ -53,10 +53,11 @@ public final class CheckedLog {
     /**
      * Checks and repairs the log. Blocks.
      *
+     * <p>Throws {@link DamagedMetadataException} if the only voter's log is corrupt.
+     *
      * @param directory of the metadata log
      * @param current the directory of the group's log files; may be missing
      * @param onlyVoter whether the last applied configuration has no other voter
-     * @throws DamagedMetadataException if the only voter's log is corrupt
      */
     public static CheckedLog of(Path directory, Path current, boolean onlyVoter)
             throws IOException {

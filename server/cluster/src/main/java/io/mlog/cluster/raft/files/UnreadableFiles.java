@@ -47,7 +47,8 @@ public final class UnreadableFiles {
     /**
      * Records the loss durably, and then moves the files.
      *
-     * @throws DamagedMetadataException if a file is unreadable and cannot be replaced safely
+     * <p>Throws {@link DamagedMetadataException} if a file is unreadable and cannot be replaced
+     * safely.
      */
     public void moveAside(PeerId self) throws IOException {
         if (!Files.isDirectory(current)) {

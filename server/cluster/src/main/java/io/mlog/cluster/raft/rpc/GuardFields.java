@@ -55,7 +55,7 @@ final class GuardFields {
         return values(request, PREVIOUS).stream().mapToLong(Long::longValue).findFirst();
     }
 
-    /** Tells commands apart without reading them: each has a unique client and call ID. */
+    /** Distinguishes commands without reading them: each has a unique client and call ID. */
     static long fingerprint(LogEntryProto entry) {
         var command = entry.getStateMachineLogEntry();
         return ((long) crc(command.getClientId()) << Integer.SIZE) ^ command.getCallId();

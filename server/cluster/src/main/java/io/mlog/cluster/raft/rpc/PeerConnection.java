@@ -53,10 +53,11 @@ final class PeerConnection implements Closeable {
     }
 
     /**
-     * The peer's answer. Fails with {@link NotSentException} when the request certainly did not
+     * The peer's response. Fails with {@link NotSentException} when the request certainly did not
      * reach it, and with the peer's message when the peer failed.
      *
-     * @param timeoutMs bounds the wait for an earlier call, for the connection, and for the answer
+     * @param timeoutMs bounds the wait for an earlier call, for the connection, and for the
+     *     response
      */
     ByteString call(RaftCall call, ByteString request, int timeoutMs) throws IOException {
         awaitTurn(call, timeoutMs);
@@ -64,7 +65,7 @@ final class PeerConnection implements Closeable {
             return connected(timeoutMs).call(call, request, timeoutMs);
         } catch (NotSentException e) {
             throw e;
-        } catch (RefusedByPeerException e) {
+        } catch (RejectedByPeerException e) {
             dropIfElsewhere();
             throw e;
         } catch (SocketTimeoutException e) {
@@ -81,7 +82,7 @@ final class PeerConnection implements Closeable {
         }
     }
 
-    /** Fails a call that is waiting for its answer; the next one connects again. */
+    /** Fails a call that is waiting for its response; the next one connects again. */
     void drop() {
         Socket present = socket;
         if (present != null) {
@@ -101,7 +102,7 @@ final class PeerConnection implements Closeable {
     }
 
     /**
-     * Another node answers where the peer was, such as this one itself at a loopback address with
+     * Another node responds where the peer was, such as this one itself at a loopback address with
      * which the peer founded the cluster.
      */
     private void dropIfElsewhere() throws IOException {
@@ -177,11 +178,11 @@ final class PeerConnection implements Closeable {
         return fresh;
     }
 
-    /** The peer is alive and answered that it failed. */
-    private static final class RefusedByPeerException extends IOException {
+    /** The peer is alive and responded that it failed. */
+    private static final class RejectedByPeerException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        RefusedByPeerException(String sentence) {
+        RejectedByPeerException(String sentence) {
             super(sentence);
         }
     }
@@ -208,7 +209,7 @@ final class PeerConnection implements Closeable {
             byte[] reply = frames.read();
             usedNanos = System.nanoTime();
             if (reply[0] != RaftFrames.DONE) {
-                throw new RefusedByPeerException(
+                throw new RejectedByPeerException(
                         new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8));
             }
             return ByteString.copyFrom(reply, 1, reply.length - 1);

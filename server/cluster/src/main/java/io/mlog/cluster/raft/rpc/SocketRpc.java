@@ -90,7 +90,7 @@ final class SocketRpc implements RaftServerRpc {
                 call(
                         RaftCall.REQUEST_VOTE,
                         request.getServerRequest(),
-                        wiring.guard().asking(request),
+                        wiring.guard().completeRequest(request),
                         wiring.voteTimeoutMs());
         return wiring.guard().counted(RequestVoteReplyProto.parseFrom(reply));
     }

@@ -68,7 +68,7 @@ public final class VoteGuard implements AutoCloseable {
 
     /**
      * @param file closed with this guard
-     * @param overruled told when the log must be closed and replaced; must not block
+     * @param overruled called when the log must be closed and replaced; must not block
      */
     public VoteGuard(
             PeerId self,
@@ -140,7 +140,7 @@ public final class VoteGuard implements AutoCloseable {
     }
 
     /** Completes this node's request for a vote. */
-    synchronized RequestVoteRequestProto asking(RequestVoteRequestProto request)
+    synchronized RequestVoteRequestProto completeRequest(RequestVoteRequestProto request)
             throws IOException {
         if (!votes) {
             throw new IOException(self + " has lost metadata entries and is no candidate");
@@ -215,7 +215,7 @@ public final class VoteGuard implements AutoCloseable {
     /** Installs a part of the leader's snapshot, and makes the whole snapshot durable. */
     InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         synchronized (this) {
-            refuseIfOverruled();
+            rejectIfOverruled();
             replacing++;
         }
         try {
@@ -236,7 +236,7 @@ public final class VoteGuard implements AutoCloseable {
 
     /** Checks the request against this node's log, and returns whether it truncates that log. */
     private synchronized boolean prepare(AppendEntriesRequestProto request) throws IOException {
-        refuseIfOverruled();
+        rejectIfOverruled();
         long term = division().getInfo().getCurrentTerm();
         if (request.getLeaderTerm() < term
                 || (request.getLeaderTerm() == term && division().getInfo().isLeader())) {
@@ -246,7 +246,7 @@ public final class VoteGuard implements AutoCloseable {
             entries.overruledIn(request.getLeaderTerm());
             decide();
             overruled.accept(new OverruledException(entries.committed().getIndex()));
-            refuseIfOverruled();
+            rejectIfOverruled();
         }
         Optional<TermIndex> kept = lastKept(request);
         if (kept.isPresent()) {
@@ -300,7 +300,7 @@ public final class VoteGuard implements AutoCloseable {
         return Optional.empty();
     }
 
-    private void refuseIfOverruled() throws OverruledException {
+    private void rejectIfOverruled() throws OverruledException {
         if (entries.isOverruled()) {
             throw new OverruledException(entries.committed().getIndex());
         }

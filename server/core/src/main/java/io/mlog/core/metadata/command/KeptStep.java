@@ -12,7 +12,7 @@ public sealed interface KeptStep {
      * Gives up the entries, and the retention entries of the topics with these IDs. Other IDs are
      * skipped.
      *
-     * @param requested whether a user has asked for the erasure
+     * @param requested whether a user has requested the erasure
      * @param upToIndex skips an entry that is newer than the image on which the sender decided
      */
     record Discard(List<TopicId> ids, boolean requested, long upToIndex) implements KeptStep {

@@ -36,7 +36,7 @@ public record KeptImage(
      *
      * @param source see {@link KeptTopic#source}
      * @param index the metadata index of the discard
-     * @param requested whether a user has asked for the erasure; false if the entry has expired
+     * @param requested whether a user has requested the erasure; false if the entry has expired
      * @param brokers the brokers that have not confirmed the deletion of their files
      * @param store whether the immediate deletion of the remote objects is still unconfirmed. The
      *     objects of an expired entry are ordinary garbage.
