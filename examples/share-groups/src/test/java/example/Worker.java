@@ -27,7 +27,7 @@ public final class Worker implements AutoCloseable {
     }
 
     public static void main(String[] args) {
-        Map<String, Object> connection = Map.of("bootstrap.servers", "127.0.0.1:9094");
+        Map<String, Object> connection = Map.of("bootstrap.servers", "127.0.0.1:9092");
         try (Worker worker = new Worker(connection, "workers", "jobs")) {
             while (true) {
                 worker.poll(job -> System.out.println("resizing " + job));

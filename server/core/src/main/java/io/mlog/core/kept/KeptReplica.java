@@ -37,18 +37,6 @@ public record KeptReplica(
         /** The directory of a topic that the metadata does not know. */
         UNKNOWN,
         /** Records that a truncation has saved. */
-        TRUNCATED;
-
-        private static final String TRUNCATED_ON_WIRE = "CUT";
-
-        /** The name in responses between brokers. */
-        public String wireName() {
-            return this == TRUNCATED ? TRUNCATED_ON_WIRE : name();
-        }
-
-        /** The inverse of {@link #wireName}. */
-        public static Kind ofWireName(String name) {
-            return name.equals(TRUNCATED_ON_WIRE) ? TRUNCATED : valueOf(name);
-        }
+        TRUNCATED
     }
 }

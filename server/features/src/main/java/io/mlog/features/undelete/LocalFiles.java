@@ -146,7 +146,7 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
     private static SurveyKeptFiles.Log log(KeptReplica log) {
         return new SurveyKeptFiles.Log(
                 log.partition(),
-                log.kind().wireName(),
+                log.kind().name(),
                 log.startOffset(),
                 log.endOffset(),
                 log.committedOffset(),

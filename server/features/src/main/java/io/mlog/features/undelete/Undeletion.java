@@ -187,7 +187,7 @@ final class Undeletion {
                 id,
                 request.topic(),
                 range.partition(),
-                KeptReplica.Kind.ofWireName(range.kind()),
+                KeptReplica.Kind.valueOf(range.kind()),
                 range.startOffset(),
                 range.endOffset(),
                 range.committedOffset(),

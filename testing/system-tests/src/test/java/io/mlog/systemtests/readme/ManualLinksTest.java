@@ -148,7 +148,7 @@ class ManualLinksTest {
 
     private static List<Path> pages() throws IOException {
         return Stream.concat(
-                        Stream.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md")
+                        Stream.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md")
                                 .map(ROOT::resolve),
                         filesIn(DOCS).stream().filter(file -> file.toString().endsWith(".md")))
                 .toList();

@@ -91,7 +91,8 @@ class TutorialTest {
         String server =
                 "mlog server --rpc-port %d --bind-addr 127.0.0.1:%d --raft-addr 127.0.0.1:%d "
                         .formatted(ports.get(0), ports.get(1), ports.get(2));
-        String moved = page.replace("127.0.0.1:9094", address).replace("mlog server ", server);
+        String moved =
+                page.replaceAll("127\\.0\\.0\\.1:909[24]", address).replace("mlog server ", server);
         follow(moved, minSteps, folder, "export MLOG_ADDRS=" + address);
     }
 
