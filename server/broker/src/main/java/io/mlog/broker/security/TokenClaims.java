@@ -142,7 +142,7 @@ final class TokenClaims {
         for (Object group : given) {
             groups.add(name(group, "group"));
         }
-        return groups;
+        return List.copyOf(groups);
     }
 
     private static String name(@Nullable Object value, String what) throws Rejection {
