@@ -40,7 +40,7 @@ function Question({ asked }) {
   return html`
     <form class="fields" onSubmit=${submit}>
       <${Field} label="Principal" required placeholder="user, Group:… or Role:…" ...${field('user')} />
-      <label><span>Groups of the token</span><textarea rows="1" placeholder="optional, one per line" ...${field('groups')} /></label>
+      <label><span>Groups of the token</span><textarea rows="1" placeholder="one per line" ...${field('groups')} /></label>
       <${Choice} label="Operation" options=${Object.fromEntries(operations.map(each => [each, each]))} ...${field('operation')} value=${operation} />
       <${Choice} label="Resource" options=${RESOURCE_TYPES} ...${field('resourceType')} />
       ${form.resourceType !== 'CLUSTER' && html`<${Field} label="Name" required ...${field('name')} />`}
