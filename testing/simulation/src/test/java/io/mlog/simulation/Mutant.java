@@ -85,7 +85,7 @@ record Mutant(
                     new Mutant(
                             "follower fetches before its flush",
                             PARTITION + "FollowerReplica.java",
-                            "return paused || restarting || damaged || !replica.isSafe()",
+                            "return paused || restarting || corrupt || !replica.isDurable()",
                             "return paused || restarting",
                             "a follower asks on when its disk has what it got",
                             20),
@@ -99,7 +99,7 @@ record Mutant(
                     new Mutant(
                             "recovered tail counted as flushed unsynced",
                             STORAGE + "LogOpener.java",
-                            "                recovered.force();",
+                            "                recovered.fsync();",
                             "",
                             "a tail that was recovered is on disk",
                             3000),
