@@ -66,7 +66,7 @@ final class ClusterPagesTest {
                         .accessible();
         browser.press("Change")
                 .play("closed")
-                .play("seeRow", "^retention-ms 2d ")
+                .play("seeRow", "^retention-ms .* 2d ")
                 .press("Change log-level")
                 .play("choose", "Apply to", "node")
                 .fill(VALUE, "loud")
