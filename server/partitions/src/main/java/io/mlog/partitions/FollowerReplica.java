@@ -183,7 +183,7 @@ final class FollowerReplica implements Role {
         if (truncating || (replica.disk() != Verdict.SOUND && !neededForMinIsr)) {
             return Optional.empty();
         }
-        long durableStart = replica.log().durableLogStartOffset();
+        long durableStart = replica.log().lifecycle().durableLogStartOffset();
         if (durableStart < Math.min(requiredLogStartOffset, replica.log().logStartOffset())) {
             return Optional.empty();
         }
@@ -406,7 +406,7 @@ final class FollowerReplica implements Role {
         if (leaderLogStartOffset > replica.log().logStartOffset()) {
             advanceLogStart(Math.min(leaderLogStartOffset, logEndOffset));
         }
-        if (leaderLogStartOffset > replica.log().durableLogStartOffset()) {
+        if (leaderLogStartOffset > replica.log().lifecycle().durableLogStartOffset()) {
             requiredLogStartOffset = Math.min(leaderLogStartOffset, logEndOffset);
             replica.saveLogStartSoon();
         }

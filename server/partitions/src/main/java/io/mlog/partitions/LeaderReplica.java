@@ -202,7 +202,8 @@ final class LeaderReplica implements Role {
         }
         publish(leadership.hasReachedEpochStart());
         if (deletions != null) {
-            deletions.release(leadership.lowWatermark(replica.log().durableLogStartOffset()));
+            deletions.release(
+                    leadership.lowWatermark(replica.log().lifecycle().durableLogStartOffset()));
         }
         leadership.proposal().ifPresent(this::propose);
     }
@@ -467,7 +468,7 @@ final class LeaderReplica implements Role {
             long start = replica.tiered().startOffset();
             List<Integer> missing =
                     new ArrayList<>(current.leadership.followersStartingBelow(start));
-            if (replica.log().durableLogStartOffset() < start) {
+            if (replica.log().lifecycle().durableLogStartOffset() < start) {
                 missing.addFirst(replica.context().self().brokerId());
             }
             current.deletions.expire(

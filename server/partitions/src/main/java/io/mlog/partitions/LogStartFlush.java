@@ -36,7 +36,7 @@ final class LogStartFlush implements FlushTarget {
     public long flush() {
         if (replica.stopped() == null) {
             try {
-                replica.log().saveLogStart();
+                replica.log().lifecycle().saveLogStart();
                 replica.locked(replica::flushed);
             } catch (MlogException failure) {
                 failed(failure);

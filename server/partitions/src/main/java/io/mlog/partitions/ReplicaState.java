@@ -485,7 +485,7 @@ final class ReplicaState {
 
     /** Schedules a flush of the log start offset, unless that offset is already durable. */
     void saveLogStartSoon() {
-        if (log.durableLogStartOffset() < log.logStartOffset()) {
+        if (log.lifecycle().durableLogStartOffset() < log.logStartOffset()) {
             if (logStartFlush == null) {
                 logStartFlush = new LogStartFlush(this);
             }

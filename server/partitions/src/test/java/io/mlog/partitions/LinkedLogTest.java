@@ -121,7 +121,7 @@ final class LinkedLogTest extends LinkedReplicas {
                 .extracting(PartitionFetched::error)
                 .isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
         for (Node each : replicas) {
-            assertThat(each.partition.log().durableLogStartOffset()).isEqualTo(3);
+            assertThat(each.partition.log().lifecycle().durableLogStartOffset()).isEqualTo(3);
             assertThat(each.hw()).isEqualTo(4);
         }
     }

@@ -137,7 +137,7 @@ final class PartitionFixture implements AutoCloseable {
     /** Deletes records, does the flusher's part, and returns the acknowledged log start offset. */
     long deleteBefore(TopicPartition name, long offset) {
         CompletableFuture<Long> deleted = records.deleteRecords(name, offset, 5000);
-        partition(name).log().saveLogStart();
+        partition(name).log().lifecycle().saveLogStart();
         flush(name);
         return deleted.join();
     }

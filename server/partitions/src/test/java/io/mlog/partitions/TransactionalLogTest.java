@@ -166,7 +166,7 @@ final class TransactionalLogTest {
 
         assertThat(readCommitted(node)).containsExactly("kept", "kept", "kept");
 
-        node.partition.log().persistIndexes();
+        node.partition.log().lifecycle().persistIndexes();
         assertThat(files(".txnidx")).isEqualTo(indexes);
     }
 

@@ -283,9 +283,9 @@ public final class Checkpoints {
         Map<PartitionName, RecoveryPoint> moved = new LinkedHashMap<>();
         visited.forEach((name, log) -> {
             RecoveryPoint saved = removed.contains(name) ? null : points.get(name);
-            RecoveryPoint point = log.recoveryPoint().orElse(saved);
+            RecoveryPoint point = log.lifecycle().recoveryPoint().orElse(saved);
             if (saved != null && saved.equals(point)) {
-                log.checkpointed(saved);
+                log.lifecycle().checkpointed(saved);
             } else if (point != null) {
                 moved.put(name, point);
             }
@@ -301,7 +301,7 @@ public final class Checkpoints {
         moved.forEach((name, point) -> {
             PartitionLog log = visited.get(name);
             if (log != null) {
-                log.checkpointed(point);
+                log.lifecycle().checkpointed(point);
             }
         });
     }

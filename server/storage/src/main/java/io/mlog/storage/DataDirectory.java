@@ -528,13 +528,13 @@ public final class DataDirectory implements AutoCloseable {
             throws IOException {
         checkpoints.remove(log);
         changes.reporter(log.topicPartition()).run();
-        log.retire();
+        log.lifecycle().retire();
         PartitionName name = new PartitionName(log.topicPartition(), log.topicId());
         deferredLogs.close(name);
         boolean absent = deferredLogs.contains(name) && !deferred.hasDirectory(name);
         Path renamed = absent ? null : DescriptorWait.call(rename);
         deferred.deleted(name, log.logEndOffset() > 0);
-        log.deleted();
+        log.lifecycle().deleted();
         synchronized (deleted) {
             deleted.add(new DeletedLog(log, renamed));
         }
@@ -544,9 +544,9 @@ public final class DataDirectory implements AutoCloseable {
     /** Closes a flushed log, and keeps its files. */
     private void retire(PartitionLog log) {
         changes.reporter(log.topicPartition()).run();
-        log.deleted();
-        log.retire();
-        if (!log.allClosed()) {
+        log.lifecycle().deleted();
+        log.lifecycle().retire();
+        if (!log.lifecycle().allClosed()) {
             synchronized (deleted) {
                 deleted.add(new DeletedLog(log, null));
             }
@@ -557,7 +557,7 @@ public final class DataDirectory implements AutoCloseable {
     public void reapDeleted() throws IOException {
         List<DeletedLog> closed = new ArrayList<>();
         synchronized (deleted) {
-            deleted.removeIf(log -> log.log().allClosed() && closed.add(log));
+            deleted.removeIf(log -> log.log().lifecycle().allClosed() && closed.add(log));
         }
         for (DeletedLog log : closed) {
             Path marked = log.directory();
@@ -629,7 +629,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static void persistIndexes(Collection<PartitionLog> logs, int openLogs) {
         int lagBytes = openLogs > MANY_LOGS ? INDEX_LAG_BYTES : 0;
-        logs.forEach(log -> log.persistIndexes(lagBytes));
+        logs.forEach(log -> log.lifecycle().persistIndexes(lagBytes));
     }
 
     /** Writes the cleaner offsets, so that compaction need not start over after a restart. */

@@ -93,7 +93,7 @@ public final class KeptTransitions {
         boolean staysOpen = false;
         try {
             if (!neverUsed) {
-                DescriptorWait.run(log::flushForClosing);
+                DescriptorWait.run(log.lifecycle()::flushForClosing);
             }
         } catch (MlogException failure) {
             staysOpen = failure.code() == ErrorCode.DISK_FULL && log.hasBufferedAppends();
@@ -103,7 +103,9 @@ public final class KeptTransitions {
             }
         }
         RecoveryPoint point =
-                log.recoveryPoint().orElseGet(() -> checkpoints.recoveryPoint(partition.name()));
+                log.lifecycle()
+                        .recoveryPoint()
+                        .orElseGet(() -> checkpoints.recoveryPoint(partition.name()));
         unfinished.add(partition.name());
         if (staysOpen) {
             unwritten.put(partition.name(), log);

@@ -203,7 +203,7 @@ class DeferredFilesTest {
         disk.faults().failForces(path -> path.endsWith("recovery-point.tmp"));
         checkpoint();
         disk.faults().failForces(_ -> false);
-        assertThat(log.recoveryPoint().orElseThrow().durable().offset()).isEqualTo(2);
+        assertThat(log.lifecycle().recoveryPoint().orElseThrow().durable().offset()).isEqualTo(2);
         assertThat(log.flushedOffset()).isEqualTo(1);
 
         produce(log);

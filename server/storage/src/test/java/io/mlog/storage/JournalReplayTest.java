@@ -223,7 +223,7 @@ class JournalReplayTest {
             journaled.produce(5);
 
             journaled.disk.log.advanceLogStart(3);
-            journaled.disk.log.saveLogStart();
+            journaled.disk.log.lifecycle().saveLogStart();
             journaled.produce(2);
 
             assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(3, 7));

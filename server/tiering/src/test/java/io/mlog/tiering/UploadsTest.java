@@ -202,7 +202,7 @@ class UploadsTest {
             log.produce(10);
         }
         log.uploadAndDropLocally();
-        log.partition.log().saveLogStart();
+        log.partition.log().lifecycle().saveLogStart();
         log.storeIsDown = true;
 
         CompletableFuture<Long> deleted = log.records.deleteRecords(TieredPartition.NAME, 3, 1000);

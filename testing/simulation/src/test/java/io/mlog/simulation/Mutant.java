@@ -196,9 +196,9 @@ record Mutant(
                             300),
                     new Mutant(
                             "log start offset counted before it is on disk",
-                            STORAGE + "log/PartitionLog.java",
+                            STORAGE + "log/LogLifecycle.java",
                             "return durableLogStartOffset;",
-                            "return logStartOffset();",
+                            "return log.startOffset();",
                             "deleted records stay deleted after a power loss",
                             300),
                     new Mutant(

@@ -11,7 +11,6 @@ import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;
-import io.mlog.storage.file.BufferedFile;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.NoSpaceException;
@@ -19,7 +18,6 @@ import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.LogRecovery;
-import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.FoundBatch;
 import io.mlog.storage.segment.LeaderEpochs;
@@ -38,8 +36,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of one partition on this broker's disk.
@@ -54,7 +50,6 @@ import org.slf4j.LoggerFactory;
  * DISK_FULL}) or file descriptors run out ({@code STORAGE_ERROR} for that call only).
  */
 public final class PartitionLog {
-    private static final Logger LOGGER = LoggerFactory.getLogger(PartitionLog.class);
     private final LogState log;
     private final ProducerState producers;
     private final ProducerSnapshots snapshots;
@@ -65,12 +60,11 @@ public final class PartitionLog {
     private final LogScrubber scrubber;
     private final LogAppender appender;
     private final LogCompactor compactor;
-    private final KeptSegments kept;
     private final LogTruncator truncator;
     private final Retention retention;
     private final ProducerBase producerBase;
+    private final LogLifecycle lifecycle;
     private @Nullable LogRepair repair; // guarded by this
-    private volatile long durableLogStartOffset;
 
     public PartitionLog(
             LogContext context,
@@ -87,7 +81,6 @@ public final class PartitionLog {
                         recovered.epochs(),
                         recovered.logStartOffset(),
                         recovered.mark());
-        this.durableLogStartOffset = recovered.logStartOffset();
         this.producers = producers;
         this.snapshots = snapshots;
         Segment active = log.segments().active();
@@ -96,12 +89,13 @@ public final class PartitionLog {
         this.flush = new LogFlush(log, snapshots, flushed, recovered.savedEpochs());
         this.journal = new JournalLink(log, flush, shared);
         flush.compareWithEntries(journal::entriesEndBefore);
+        KeptSegments kept = new KeptSegments(log, journal);
+        this.lifecycle = new LogLifecycle(log, flush, journal, kept, producers, snapshots);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
-        this.scrubber = new LogScrubber(log, reader, flush, this::persistIndexes);
+        this.scrubber = new LogScrubber(log, reader, flush, lifecycle::persistIndexes);
         this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
-        this.kept = new KeptSegments(log, journal);
         this.truncator = new LogTruncator(log, flush, journal, compactor, kept);
         this.retention = new Retention(log, appender, truncator);
         this.producerBase = new ProducerBase(log, flush, producers, snapshots);
@@ -338,8 +332,8 @@ public final class PartitionLog {
 
     /**
      * Advances the log start offset to {@code offset} if that is higher, and drops the segments
-     * that are entirely below it. The change is durable after {@link #saveLogStart}, or after the
-     * next checkpoint of the data directory.
+     * that are entirely below it. The change is durable after {@link LogLifecycle#saveLogStart}, or
+     * after the next checkpoint of the data directory.
      *
      * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE if {@code offset} is beyond the log
      *     end offset
@@ -459,11 +453,6 @@ public final class PartitionLog {
     /** The first readable offset. */
     public long logStartOffset() {
         return log.startOffset();
-    }
-
-    /** The log start offset that survives a crash or a power loss. */
-    public long durableLogStartOffset() {
-        return durableLogStartOffset;
     }
 
     /** The offset that the next record will get. */
@@ -674,33 +663,6 @@ public final class PartitionLog {
         return journal.addTo(round, whenFlushFails);
     }
 
-    /**
-     * Makes the present log start offset durable. One write of the recovery points serves all logs
-     * of the data directory, so this call often has nothing left to do.
-     *
-     * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR; the call may be repeated
-     */
-    public void saveLogStart() {
-        log.health().check();
-        if (durableLogStartOffset >= logStartOffset()) {
-            return;
-        }
-        if (!flush.epochsAreSaved() || flush.flushed().offset() < logStartOffset()) {
-            flush.flush(); // Until then this log has no recovery point with that start.
-        }
-        try {
-            log.context().recoveryPoints().write();
-        } catch (NoSpaceException full) {
-            reapDeleted(); // Frees the space of the deleted segments for the next attempt.
-            throw log.disk().exhausted();
-        } catch (IOException e) {
-            throw new MlogException(
-                    ErrorCode.STORAGE_ERROR,
-                    "the log start offset of %s cannot be saved: %s"
-                            .formatted(log.topicPartition(), e.getMessage()));
-        }
-    }
-
     // ---- maintenance
 
     /**
@@ -708,9 +670,7 @@ public final class PartitionLog {
      * are in the log again. May pause for some seconds while it frees large files.
      */
     public void reapDeleted() {
-        log.dropped().reapGradually();
-        log.held().deleteAbandoned();
-        kept.deleteReplaced();
+        lifecycle.reapDeleted();
     }
 
     /**
@@ -752,7 +712,8 @@ public final class PartitionLog {
 
     /** Checks all segments now, and reports the bytes of each step to {@code progress}. */
     public void scrubAll(int stepBytes, LongConsumer progress) {
-        new LogScrubber(log, reader, flush, this::persistIndexes).scrubAll(stepBytes, progress);
+        new LogScrubber(log, reader, flush, lifecycle::persistIndexes)
+                .scrubAll(stepBytes, progress);
     }
 
     /** Repairs this log, and reads it for the repair of other replicas. */
@@ -765,23 +726,9 @@ public final class PartitionLog {
 
     // ---- data directory
 
-    /**
-     * The point up to which the next start may rely on the log. If the result is empty, the
-     * recovery point on disk stays valid. The point's log start offset is never above the flushed
-     * offset. Otherwise, after a crash, the log would end at its start offset without the leader
-     * epoch of its last record, and would seem to diverge.
-     */
-    public Optional<RecoveryPoint> recoveryPoint() {
-        LogPosition flushed = flush.flushed();
-        long start = Math.min(logStartOffset(), flushed.offset());
-        return flush.epochsAreSaved() && flush.hasDurableFiles()
-                ? Optional.of(new RecoveryPoint(log.context().topicId(), flushed, start))
-                : Optional.empty();
-    }
-
-    /** Notes that the data directory has written this recovery point of the log to disk. */
-    public void checkpointed(RecoveryPoint point) {
-        durableLogStartOffset = point.logStartOffset();
+    /** The log's checkpoints, and the steps of its closing or deletion. */
+    public LogLifecycle lifecycle() {
+        return lifecycle;
     }
 
     /** How far the log is compacted. */
@@ -789,102 +736,15 @@ public final class PartitionLog {
         return compactor.cleaned();
     }
 
-    /**
-     * Writes index entries that are not in files yet. Indexes are a cache, so failures are only
-     * logged.
-     */
-    public void persistIndexes() {
-        persistIndexes(0);
-    }
-
-    /**
-     * As {@link #persistIndexes()}, but may postpone the entries of the last {@code lagBytes}
-     * flushed bytes.
-     */
-    public void persistIndexes(int lagBytes) {
-        try {
-            flush.exclusively(() -> {
-                if (log.health().offlineReason().isEmpty()) {
-                    for (Segment segment : log.segments().list()) {
-                        segment.persistIndex(lagBytes);
-                    }
-                }
-            });
-        } catch (IOException e) {
-            LOGGER.warn(
-                    "cannot save the indexes of {}, so the next start may take longer: {}",
-                    log.topicPartition(),
-                    e.getMessage());
-        }
-    }
-
     /** Makes everything durable and closes the files; the log cannot be used afterwards. */
     public void closeCleanly() {
-        flushForClosing();
-        close();
-    }
-
-    /**
-     * Saves the records, the producer state and the indexes of a log that takes no more appends.
-     */
-    public void flushForClosing() {
-        snapshots.take(logEndOffset(), producers.deferredSnapshot());
-        flush.flush();
-        persistIndexes();
+        lifecycle.flushForClosing();
+        lifecycle.close();
     }
 
     /** Closes the files without making anything durable. */
     public void close() {
-        shutDown(ErrorCode.NOT_READY, "the log of " + log.topicPartition() + " is closed");
-    }
-
-    /**
-     * Ends the use of the log after the deletion of its partition; files are closed when the last
-     * reader releases them.
-     */
-    public void retire() {
-        shutDown(
-                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                "partition " + log.topicPartition() + " was deleted");
-    }
-
-    private void shutDown(ErrorCode code, String message) {
-        log.segments().closed().lock();
-        try {
-            flush.exclusively(() -> {
-                log.health().refuse(code, message);
-                writeForLastReaders();
-                for (Segment segment : log.segments().list()) {
-                    log.dropped().addClosing(segment);
-                }
-            });
-        } catch (IOException e) {
-            throw new IllegalStateException(
-                    "unexpected I/O error in an operation that performs no I/O", e);
-        } finally {
-            log.segments().closed().unlock();
-        }
-        log.dropped().reap();
-    }
-
-    private void writeForLastReaders() {
-        BufferedFile file = log.segments().active().file();
-        try {
-            file.writeBuffered();
-        } catch (IOException e) {
-            LOGGER.debug("cannot write the last appends of {}: {}", topicPartition(), e.toString());
-            file.abandon(); // The journal keeps those that were acknowledged.
-        }
-    }
-
-    /** Notes that the directory of the retired log is durably renamed for deletion. */
-    public void deleted() {
-        journal.deleted();
-    }
-
-    /** Closes files that readers have released; false while readers still hold some. */
-    public boolean allClosed() {
-        return log.dropped().reap();
+        lifecycle.close();
     }
 
     public Path directory() {

@@ -98,7 +98,7 @@ class SmallFilesTest {
             for (int step = 0; step < 100; step++) {
                 disk.appendMany(7);
                 disk.log.flush();
-                disk.log.persistIndexes();
+                disk.log.lifecycle().persistIndexes();
                 long changes = disk.faults().changesLeft();
 
                 disk.log.scrub(3000);
@@ -112,7 +112,7 @@ class SmallFilesTest {
         Disk disk = Disk.with(new LogConfig(1 << 20, 1_000_000, 4096, 1000));
         disk.appendMany(RECORDS);
         disk.log.flush();
-        disk.log.persistIndexes();
+        disk.log.lifecycle().persistIndexes();
         return disk;
     }
 
