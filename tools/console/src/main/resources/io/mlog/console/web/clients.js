@@ -27,7 +27,7 @@ const lastError = ({ lastError: last }, nowMs) => last && html`
 
 const columns = (nowMs, traffic) => [
   ['Client ID', client => client.clientId || quiet('none'), 'name', 'clientId'],
-  ['Principal', client => client.principal, '', 'principal'],
+  ['Principal', client => client.principal, 'principal', 'principal'],
   ['Address', client => client.host, 'wide whole', 'host'],
   ['Library', client => client.library || quiet('unknown'), 'wide', 'library'],
   ['State', client => state(client, nowMs), '', false],
