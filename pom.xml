@@ -4,7 +4,7 @@
 
   <groupId>io.mlog</groupId>
   <artifactId>mlog</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>mlog</name>
   <description>A distributed, append-only log: one process, one port, JSON RPC and the Kafka protocol</description>

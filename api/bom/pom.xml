@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.mlog</groupId>
     <artifactId>mlog</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mlog-bom</artifactId>
@@ -16,10 +16,10 @@
   </properties>
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>0.3.0</version></dependency>
-      <dependency><groupId>io.mlog</groupId><artifactId>mlog-model</artifactId><version>0.3.0</version></dependency>
-      <dependency><groupId>io.mlog</groupId><artifactId>mlog-protocol</artifactId><version>0.3.0</version></dependency>
-      <dependency><groupId>io.mlog</groupId><artifactId>mlog-test</artifactId><version>0.3.0</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>0.4.0</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-model</artifactId><version>0.4.0</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-protocol</artifactId><version>0.4.0</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-test</artifactId><version>0.4.0</version></dependency>
     </dependencies>
   </dependencyManagement>
   <build>

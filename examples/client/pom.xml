@@ -14,7 +14,7 @@
       <dependency>
         <groupId>io.mlog</groupId>
         <artifactId>mlog-bom</artifactId>
-        <version>0.3.0</version>
+        <version>0.4.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
