@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -230,10 +229,10 @@ final class TopicPlanner {
     /** The declared one and the present one, which may have pending dead letters. */
     private Stream<String> deadLetterTopics(String group) {
         return Stream.concat(
-                Stream.ofNullable(file.groups().get(group))
+                Optional.ofNullable(file.groups().get(group))
                         .map(declared -> declared.configs().get(DeadLetterConfigs.TOPIC))
-                        .filter(Objects::nonNull)
-                        .map(value -> value.text().strip()),
+                        .map(value -> value.text().strip())
+                        .stream(),
                 new DeadLetterConfigs(groups.configsOf(group)).topic().stream());
     }
 
