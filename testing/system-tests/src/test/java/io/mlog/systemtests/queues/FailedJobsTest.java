@@ -367,6 +367,7 @@ final class FailedJobsTest {
             browser.open("/groups?like=stuck")
                     .see("Pending dead letters")
                     .play("seeRow", "^stuck .* 1$")
+                    .accessible()
                     .open("/")
                     .see("stuck: 1 dead letter is pending")
                     .miss("No issues found");
