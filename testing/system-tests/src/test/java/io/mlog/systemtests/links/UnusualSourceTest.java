@@ -20,6 +20,7 @@ import io.mlog.systemtests.harness.TestCluster;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -262,11 +264,16 @@ final class UnusualSourceTest {
 
     private void leadOnNodeOne(TestCluster cluster, Site target) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
+        // Brokers get their IDs in the order of their registration, so node 1 can have any ID.
+        String first = cluster.node(1).address();
+        List<Integer> replicas =
+                target.admin().describeCluster().nodes().get().stream()
+                        .sorted(Comparator.comparing(node -> !first.endsWith(":" + node.port())))
+                        .map(Node::id)
+                        .toList();
         target.admin()
                 .alterPartitionReassignments(
-                        Map.of(
-                                partition,
-                                Optional.of(new NewPartitionReassignment(List.of(1, 2, 3)))))
+                        Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
                 .all()
                 .get();
         Await.until(
