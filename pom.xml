@@ -97,7 +97,7 @@
     <jopt.version>5.0.4</jopt.version>
     <argparse4j.version>0.7.0</argparse4j.version>
     <!-- The version of Kafka's tools, Streams and Connect that the tests and benchmarks use. -->
-    <kafka.tools.version>4.3.1</kafka.tools.version>
+    <kafka.tools.version>4.3.2</kafka.tools.version>
     <!-- What Kafka's coordinator of transactions asks for, in the tests of the oracle module. -->
     <scala.version>2.13.18</scala.version>
     <scala.logging.version>3.9.6</scala.logging.version>

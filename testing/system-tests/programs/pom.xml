@@ -47,10 +47,11 @@
       <artifactId>connect-mirror</artifactId>
       <version>${kafka.tools.version}</version>
     </dependency>
+    <!-- The example connectors use only the Connect API, so their version can differ from the worker's. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
-      <version>${kafka.tools.version}</version>
+      <version>4.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
