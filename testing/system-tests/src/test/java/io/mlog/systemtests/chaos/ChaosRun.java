@@ -31,6 +31,7 @@ final class ChaosRun {
     private final DiskFaults disks;
     private final ClockFaults clocks;
     private final SecretChanges secrets;
+    private final TopicDeletions deletions;
     private final Map<String, Integer> counts = new TreeMap<>();
     private Duration longestRecovery = Duration.ZERO;
     private Duration nextCheck = CHECK_EVERY;
@@ -46,6 +47,7 @@ final class ChaosRun {
         this.disks = new DiskFaults(stage);
         this.clocks = new ClockFaults(stage, clusters);
         this.secrets = new SecretChanges(stage);
+        this.deletions = new TopicDeletions(stage);
     }
 
     /** Injects faults while the condition is true, and samples the watched brokers after each. */
@@ -110,6 +112,7 @@ final class ChaosRun {
                     processes.restart(step, List.of(stage.resolve(target)));
             case Fault.RollingRestart() -> processes.restart(step, cluster.nodes());
             case Fault.DeleteRecords(boolean killed) -> processes.deleteRecords(step, killed);
+            case Fault.Undelete(Target killed) -> deletions.deleteAndUndelete(step, killed);
             case Fault.Pause(Target target) -> processes.pause(step, stage.resolve(target));
             case Fault.ClockStep() -> clocks.stepAhead(step);
             case Fault.Isolate(Target target) -> network.isolate(step, stage.resolve(target));

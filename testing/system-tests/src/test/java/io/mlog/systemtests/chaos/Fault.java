@@ -35,6 +35,9 @@ sealed interface Fault {
     /** DeleteRecords on an idle partition, then {@code kill -9} or SIGTERM to its leader. */
     record DeleteRecords(boolean killed) implements Fault {}
 
+    /** A topic is deleted, and undeleted while one node is down after {@code kill -9}. */
+    record Undelete(Target killed) implements Fault {}
+
     /** SIGSTOP, SIGCONT afterwards. */
     record Pause(Target target) implements Fault {}
 
@@ -105,6 +108,7 @@ sealed interface Fault {
             case Restart(Target target) -> others.contains(target);
             case Wipe(Target target) -> others.contains(target);
             case OldCopy(Target target) -> others.contains(target);
+            case Undelete(Target killed) -> others.contains(killed);
             case KillAll _,
                     KillAllDamageOne _,
                     KillAllLeaveOne _,

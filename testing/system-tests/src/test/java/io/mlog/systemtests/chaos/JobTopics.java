@@ -44,6 +44,7 @@ final class JobTopics {
                         List.of(TIERED, VALIDATED, COMPACTED)),
                 topic(QueueJob.TOPIC, QueueJob.PARTITIONS, 3, List.of(TIERED, VALIDATED)),
                 topic(QueueJob.DEAD_LETTERS, QueueJob.PARTITIONS, 3, List.of(DEAD_LETTERS)),
+                topic(TopicDeletions.TOPIC, 1, 3, List.of(TIERED)),
                 topic(BalancedJob.DIRECT, BalancedJob.PARTITIONS, 2, List.of(TIERED)));
         create(
                 clusters.standby(),

@@ -42,7 +42,8 @@ final class Schedule {
                     s -> new Fault.RenewCertificates(),
                     s -> new Fault.ReplaceKey(s.target()),
                     s -> new Fault.CorruptBatch(s.target()),
-                    s -> new Fault.ClockStep());
+                    s -> new Fault.ClockStep(),
+                    s -> new Fault.Undelete(s.target()));
 
     private static final List<Target> TARGETS = List.of(Target.values());
 
