@@ -52,8 +52,8 @@ public enum ErrorCode {
      */
     NOT_ENOUGH_REPLICAS(19, true),
     /**
-     * The records were appended, but the ISR shrank below {@code min.insync.replicas} or too many
-     * requests are waiting.
+     * The records were appended, but are not known to be committed, for example because the ISR
+     * shrank below {@code min.insync.replicas}.
      */
     NOT_ENOUGH_REPLICAS_AFTER_APPEND(20, true),
     /** {@code acks} is not 0, 1 or 2 in the JSON RPC, or not 0, 1 or -1 in the Kafka protocol. */

@@ -85,15 +85,25 @@ final class ProducerAdmission {
                             .formatted(replica.name()));
         }
         int sequence = BatchHeader.baseSequence(batch, at);
+        int count = BatchHeader.recordCount(batch, at);
         SequenceOutcome sequenceOutcome =
-                producers.check(
-                        producerId, epoch, sequence, BatchHeader.recordCount(batch, at), nowMs);
+                producers.check(producerId, epoch, sequence, count, nowMs);
         Undeletion undeletion = replica.undeletion();
         if (undeletion != null) {
             sequenceOutcome = undeletion.review(replica, lateStarts, batch, at, sequenceOutcome);
         }
         AppendOutcome known =
                 outcome(SharedProducerIds.review(replica, batch, at, sequenceOutcome));
+        if (known instanceof AppendOutcome.Refused refused
+                && refused.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
+                && replica.highWatermark().value()
+                        < producers.offsetAbove(producerId, sequence, count)) {
+            // Clients take that error as an acknowledgement, so it requires the commit.
+            return new AppendOutcome.Refused(
+                    ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                    "%s: sequence %d of producer %d was appended, but may not be committed yet; retry"
+                            .formatted(replica.name(), sequence, producerId));
+        }
         if (known != null) {
             return known;
         }

@@ -125,6 +125,44 @@ class LeaderReplicaTest extends ThreeReplicas {
         assertThat(leader.logEnd()).isEqualTo(2);
     }
 
+    /** Clients take DUPLICATE_SEQUENCE_NUMBER as an acknowledgement. */
+    @Test
+    void aDuplicateWhoseOffsetIsForgottenIsConfirmedOnlyAfterItsCommit() {
+        all(1, 1, 2, 1, 2, 3);
+        for (int sequence = 0; sequence < 6; sequence++) {
+            leader.produce(Acks.LEADER, PartitionFixture.batch(9, 0, sequence, "a"));
+            leader.answer();
+        }
+        leader.flush();
+        leader.produce(Acks.ALL, PartitionFixture.batch(9, 0, 0, "a"));
+        assertThat(leader.answer().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+
+        second.catchUpWith(leader);
+        third.catchUpWith(leader);
+        leader.produce(Acks.LEADER, PartitionFixture.batch(9, 0, 6, "uncommitted"));
+        leader.answer();
+
+        leader.produce(Acks.ALL, PartitionFixture.batch(9, 0, 0, "a"));
+        assertThat(leader.answer().error()).isEqualTo(ErrorCode.DUPLICATE_SEQUENCE_NUMBER);
+        assertThat(leader.logEnd()).isEqualTo(7);
+    }
+
+    @Test
+    void aPartOfABatchIsConfirmedOnlyAfterTheCommitOfThatBatch() {
+        all(1, 1, 2, 1, 2, 3);
+        leader.produce(Acks.LEADER, PartitionFixture.batch(9, 0, 0, "a", "b"));
+        leader.answer();
+        leader.flush();
+        leader.produce(Acks.ALL, PartitionFixture.batch(9, 0, 0, "a"));
+        assertThat(leader.answer().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+
+        second.catchUpWith(leader);
+        third.catchUpWith(leader);
+
+        leader.produce(Acks.ALL, PartitionFixture.batch(9, 0, 0, "a"));
+        assertThat(leader.answer().error()).isEqualTo(ErrorCode.DUPLICATE_SEQUENCE_NUMBER);
+    }
+
     // ---- being deposed
 
     @Test

@@ -100,6 +100,17 @@ final class ProducerEntry {
         return start + count <= written;
     }
 
+    /** An offset above the records with these sequences, which must be {@link #longWritten}. */
+    long offsetAbove(int baseSequence, int count) {
+        long later = distance(wrap((long) baseSequence + count), nextSequence());
+        for (int i = 0; i < batches; i++) {
+            if (distance(baseSequences[i], nextSequence()) <= later) {
+                return baseOffsets[i];
+            }
+        }
+        return baseOffsets[batches - 1] + counts[batches - 1];
+    }
+
     private static long distance(int from, int to) {
         return Math.floorMod((long) to - from, SEQUENCES);
     }

@@ -142,6 +142,14 @@ public final class ProducerStates {
                 : outOfOrder(producerId, epoch, baseSequence, entry.nextSequence());
     }
 
+    /**
+     * An offset above the records of a batch for which {@link #check} has just returned
+     * DUPLICATE_SEQUENCE_NUMBER.
+     */
+    public long offsetAbove(long producerId, int baseSequence, int count) {
+        return Objects.requireNonNull(producers.find(producerId)).offsetAbove(baseSequence, count);
+    }
+
     /** Whether the producer's next sequence is known. */
     public boolean knows(long producerId, long nowMs) {
         ProducerEntry entry = producers.find(producerId);

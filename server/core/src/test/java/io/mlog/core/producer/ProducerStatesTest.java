@@ -237,6 +237,19 @@ class ProducerStatesTest {
     }
 
     @Test
+    void anOldDuplicateLiesBelowTheNextRememberedBatchAlsoAcrossTheLargestNumber() {
+        int first = Integer.MAX_VALUE - 19;
+        for (int i = 0; i < 7; i++) {
+            append(0, (first + 10 * i) & Integer.MAX_VALUE, 10, 100L * i);
+        }
+
+        assertThat(states.offsetAbove(PRODUCER, first, 10)).isEqualTo(200);
+        assertThat(states.offsetAbove(PRODUCER, first + 10, 10)).isEqualTo(200);
+        assertThat(states.offsetAbove(PRODUCER, 0, 5)).isEqualTo(300);
+        assertThat(states.offsetAbove(PRODUCER, 45, 5)).isEqualTo(610);
+    }
+
+    @Test
     void batchesWithoutAProducerLeaveNoTrace() {
         states.appended(-1, (short) -1, -1, 100, 0, 1000);
         assertThat(states.size()).isZero();
