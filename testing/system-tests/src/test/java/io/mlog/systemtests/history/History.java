@@ -16,6 +16,9 @@ import java.util.TreeMap;
 public final class History {
     private static final int MOST_VIOLATIONS = 100;
 
+    /** In {@link Sent#offsets}, for a record that was acknowledged without an offset. */
+    private static final long ANYWHERE = -1;
+
     private final String partition;
     private final Map<Integer, Sent> writers = new TreeMap<>();
     private final LongsByNumber readAt = new LongsByNumber();
@@ -45,12 +48,19 @@ public final class History {
         writer.highest = record.number();
     }
 
-    /** A writer was told that its record is safe at this offset. */
+    /**
+     * A writer was told that its record is safe at this offset. After DUPLICATE_SEQUENCE_NUMBER,
+     * clients report the offset -1.
+     */
     public synchronized void acknowledged(RecordId record, long offset) {
         acknowledgements++;
         LongsByNumber offsets = writer(record).offsets;
         long before = offsets.at(record.number());
-        if (before != 0 && before != offset + 1) {
+        if (offset < 0) {
+            offsets.put(record.number(), before == 0 ? ANYWHERE : before);
+            return;
+        }
+        if (before > 0 && before != offset + 1) {
             found(
                     Kind.TWO_VALUES,
                     "%s was acknowledged at offsets %d and %d"
@@ -190,7 +200,9 @@ public final class History {
     private void checkAcknowledged(int writer, LongsByNumber told, LongsByNumber places) {
         for (long number = 0; number < told.length(); number++) {
             long offset = told.at(number);
-            if (offset != 0 && places.at(number) != offset) {
+            if (offset == ANYWHERE && places.at(number) == 0) {
+                found(Kind.LOST, "%d-%d was acknowledged and is nowhere".formatted(writer, number));
+            } else if (offset > 0 && places.at(number) != offset) {
                 found(
                         Kind.LOST,
                         "%d-%d was acknowledged at offset %d and is %s"

@@ -53,6 +53,18 @@ class HistoryTest {
     }
 
     @Test
+    void aRecordThatWasAcknowledgedWithoutAnOffsetMustBeInTheLog() {
+        RecordId record = new RecordId(0, 100);
+        history.sent(record);
+        history.acknowledged(record, -1);
+        List<RecordId> withRecord = new ArrayList<>(log);
+        withRecord.add(record);
+
+        assertThat(history.against(withRecord)).isEmpty();
+        assertThat(history.against(log)).extracting(Violation::kind).containsExactly(Kind.LOST);
+    }
+
+    @Test
     void anAcknowledgedRecordAtAnotherOffsetIsLost() {
         RecordId record = acknowledgedAndNotRead();
         RecordId other = new RecordId(1, 100);
