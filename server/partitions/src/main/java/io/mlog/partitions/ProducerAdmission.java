@@ -94,8 +94,8 @@ final class ProducerAdmission {
         }
         AppendOutcome known =
                 outcome(SharedProducerIds.review(replica, batch, at, sequenceOutcome));
-        if (known instanceof AppendOutcome.Refused refused
-                && refused.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
+        if (known instanceof AppendOutcome.Refused rejection
+                && rejection.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
                 && replica.highWatermark().value()
                         < producers.offsetAbove(producerId, sequence, count)) {
             // Clients take that error as an acknowledgement, so it requires the commit.
