@@ -18,7 +18,7 @@ import java.util.List;
  * Measures the live heap, threads and file descriptors of one broker process. One thread.
  *
  * <p>Three structures grow up to a limit. Ratis keeps an index and a cache of the metadata log
- * until a snapshot purges them, every 10,000 entries. Kafka's coordinators keep weak references in
+ * until a snapshot purges them, every 5,000 entries. Kafka's coordinators keep weak references in
  * their {@code SnapshotRegistry} for 10,000 registrations per partition. {@code RemoteIndex} evicts
  * its least recently used entries.
  */
