@@ -130,6 +130,7 @@
     <test.classes>same_thread</test.classes>
     <!-- How many classes per CPU run side by side. -->
     <test.classesPerCpu>2</test.classesPerCpu>
+    <test.classOrder>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</test.classOrder>
     <test.executor>fork_join_pool</test.executor>
     <test.methodTimeout>60 s</test.methodTimeout>
   </properties>
@@ -362,7 +363,7 @@
           <properties>
             <configurationParameters>
               junit.jupiter.extensions.autodetection.enabled = true
-              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
+              junit.jupiter.testclass.order.default = ${test.classOrder}
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = ${test.classes}

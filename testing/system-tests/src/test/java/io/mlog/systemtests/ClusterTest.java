@@ -13,6 +13,7 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
+import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Files;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three brokers as one cluster, real processes: what the README and the promises say of it. The
  * tests share the cluster, and those that kill brokers run last.
  */
+@LongTest
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterTest {

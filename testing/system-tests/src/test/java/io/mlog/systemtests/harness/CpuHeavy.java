@@ -9,7 +9,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * A class that keeps a CPU busy for long, or needs much of the test JVM's heap. At most one such
- * class runs at a time. They form the longest chain of the run, so they start before all others.
+ * class runs at a time. They form the longest chain of the run, so they start early.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -21,14 +21,16 @@ final class SchedulingTest {
     private static volatile CountDownLatch lightClasses = new CountDownLatch(0);
 
     @Test
-    void heavyClassesStartFirstAndLongOnesNext() {
+    void theFirstClassNeedsNoLockAndHeavyClassesFollowBeforeLongOnes() {
         lightClasses = new CountDownLatch(0);
 
-        run(1, Ordinary.class, Lengthy.class, Heavy.class);
+        run(1, Ordinary.class, Lengthy.class, AlsoLengthy.class, Heavy.class);
 
         assertThat(EVENTS)
                 .filteredOn(event -> event.endsWith("begins"))
-                .containsExactly("Heavy begins", "Lengthy begins", "Ordinary begins");
+                .map(event -> event.replace("Also", ""))
+                .containsExactly(
+                        "Lengthy begins", "Heavy begins", "Lengthy begins", "Ordinary begins");
     }
 
     @Test
@@ -53,7 +55,7 @@ final class SchedulingTest {
                         .configurationParameters(
                                 Map.of(
                                         ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME,
-                                        ClassOrderer.OrderAnnotation.class.getName(),
+                                        ClassOrder.class.getName(),
                                         parallel + "enabled",
                                         Boolean.toString(threads > 1),
                                         parallel + "mode.classes.default",
@@ -90,6 +92,9 @@ final class SchedulingTest {
 
     @LongTest
     static final class Lengthy extends Recorded {}
+
+    @LongTest
+    static final class AlsoLengthy extends Recorded {}
 
     static final class Ordinary extends Recorded {}
 }
