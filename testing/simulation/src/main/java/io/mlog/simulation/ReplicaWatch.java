@@ -71,6 +71,7 @@ final class ReplicaWatch {
         if (wasEmpty && empty && present.log().logEndOffset() < highWatermark) {
             // The leader's log starts within a batch. This log moved back to copy the whole batch,
             // and has no space for it yet. It held no record, so it lost none.
+            broker.logRebuilt(index);
             opened(present, who);
         }
         if (present.log().logEndOffset() == requiredEnd()) {

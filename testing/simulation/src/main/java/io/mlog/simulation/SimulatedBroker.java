@@ -102,7 +102,7 @@ final class SimulatedBroker {
         removedInEpoch[partition] = partitionEpoch;
     }
 
-    /** A corrupt log is copied again, so the records of earlier processes are gone (R17). */
+    /** A corrupt (R17) or empty log is copied again: earlier processes' records are gone. */
     void logRebuilt(int partition) {
         safeOffsets[partition] = 0;
     }
