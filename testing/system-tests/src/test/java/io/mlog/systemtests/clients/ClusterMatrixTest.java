@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -47,12 +48,16 @@ class ClusterMatrixTest {
     private TestCluster cluster;
 
     @BeforeEach
-    void startCluster() throws Exception {
+    void createCluster() throws Exception {
         cluster = TestCluster.in(folder, NODES);
+    }
+
+    private void startCluster(Matrix.Cluster environment) throws Exception {
         Path logs = Checkout.root().resolve("testing/system-tests/target/matrix");
         Files.createDirectories(logs);
         for (int node = 1; node <= NODES; node++) {
-            Path log = logs.resolve("node-" + node + ".log");
+            Path log =
+                    logs.resolve(environment.name().toLowerCase(Locale.ROOT) + "-" + node + ".log");
             Files.deleteIfExists(log);
             cluster.node(node).logTo(log);
         }
@@ -72,6 +77,7 @@ class ClusterMatrixTest {
     @ParameterizedTest
     @MethodSource("environments")
     void everyClientDoesTheSameOnThreeBrokers(Matrix.Cluster environment) throws Exception {
+        startCluster(environment);
         if (environment == Matrix.Cluster.RESTARTING) {
             runDuringRestartsUnderLoad();
         } else {

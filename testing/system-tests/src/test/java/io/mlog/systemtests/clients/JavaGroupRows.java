@@ -72,7 +72,7 @@ final class JavaGroupRows {
     private static void share(Stage stage, Map<String, Object> settings) throws Exception {
         stage.createTopic(4);
         try (Members members = new Members(stage, settings)) {
-            members.join(Map.of(), stage.topic());
+            var first = members.join(Map.of(), stage.topic());
             var second = members.join(Map.of(), stage.topic());
             members.awaitShared(4);
             assertThat(second.assigned()).hasSize(2);
@@ -83,10 +83,16 @@ final class JavaGroupRows {
             }
             members.commit();
             stage.assertCommitted(stage.group(), COUNT, COUNT, COUNT, COUNT);
-            members.leave(second);
-            members.awaitShared(4);
+            // The consumer does not retry its leave request. The commit finds the coordinator.
+            stage.scene()
+                    .whole(() -> {
+                        members.commit();
+                        members.leave(second);
+                        members.awaitShared(4);
+                        members.leave(first);
+                        assertThat(describe(stage).groupState()).isEqualTo(GroupState.EMPTY);
+                    });
         }
-        assertThat(describe(stage).groupState()).isEqualTo(GroupState.EMPTY);
     }
 
     private static void cooperates(Stage stage) throws Exception {

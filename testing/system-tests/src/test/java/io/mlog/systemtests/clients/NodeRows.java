@@ -30,7 +30,9 @@ final class NodeRows {
                 kafkajs(
                         "admin: topics, partitions, configs, offsets, cluster",
                         stage -> administers(stage, KAFKAJS)),
-                kafkajs("consumer in a group", stage -> readsAsMember(stage, KAFKAJS, "group")),
+                // kafkajs neither retries nor reports a commit that fails while it disconnects.
+                kafkajs("consumer in a group", stage -> readsAsMember(stage, KAFKAJS, "group"))
+                        .onWholeCluster(),
                 // kafkajs does not retry AddOffsetsToTxn or EndTxn when their coordinator moves.
                 kafkajs(ScriptTransactions.WHAT, NodeRows::transacts).onWholeCluster(),
                 kafkajs(
