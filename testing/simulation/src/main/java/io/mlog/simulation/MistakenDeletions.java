@@ -141,11 +141,13 @@ final class MistakenDeletions {
             }
         }
         // A broker removes an unused kept log once it has applied its own return to the ISR.
+        // It never removes records that a truncation has saved.
         for (SimulatedBroker each : cluster.machines().all()) {
+            SimulatedDisk disk = each.disk();
             cluster.until(
                     "broker " + each.id() + " has no kept log",
                     CLEANUP_MS,
-                    () -> each.disk().count(KeptState.FILE) == 0);
+                    () -> disk.count(KeptState.FILE) == disk.countSetAsideWithSavedRecords());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.simulation;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.storage.KeptState;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.journal.Journal;
@@ -71,6 +72,23 @@ final class SimulatedDisk {
                             files.list(partition).stream()
                                     .filter(file -> file.toString().endsWith(ending))
                                     .count();
+                }
+            }
+            return count;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** How many kept logs were set aside together with records that a truncation had saved. */
+    long countSetAsideWithSavedRecords() {
+        try {
+            long count = 0;
+            for (Path directory : files.list(DATA)) {
+                if (directory.toString().contains(".kept.unknown.")
+                        && files.exists(directory.resolve(KeptState.FILE))
+                        && files.list(directory).stream().anyMatch(SegmentFiles::isCutFile)) {
+                    count++;
                 }
             }
             return count;
