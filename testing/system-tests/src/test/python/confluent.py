@@ -47,6 +47,16 @@ def read(address, topic, count):
     sys.exit(1 if count else 0)
 
 
+def poll_as_member(consumer, topic, timeout):
+    """Subscribes again if the coordinator moves during the OffsetFetch request, which librdkafka does not retry."""
+    record = consumer.poll(timeout)
+    while record is not None and record.error() and record.error().code() == KafkaError.NOT_COORDINATOR:
+        consumer.unsubscribe()
+        consumer.subscribe([topic])
+        record = consumer.poll(timeout)
+    return record
+
+
 def read_as_member(address, topic, count, group):
     consumer = Consumer(
         {"bootstrap.servers": address, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False}
@@ -54,7 +64,7 @@ def read_as_member(address, topic, count, group):
     consumer.subscribe([topic])
     deadline = time.monotonic() + 60
     while count and time.monotonic() < deadline:
-        record = consumer.poll(1)
+        record = poll_as_member(consumer, topic, 1)
         if record is None:
             continue
         if record.error():
@@ -98,7 +108,7 @@ def copy(address, topic, count, group):
     )
     consumer.subscribe([topic])
     for _ in range(count):
-        record = consumer.poll(60)
+        record = poll_as_member(consumer, topic, 60)
         assert record is not None, "no record within a minute"
         assert not record.error(), record.error()
         begin(record.value(), record.offset() + 1)

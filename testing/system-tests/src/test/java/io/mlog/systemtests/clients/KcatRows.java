@@ -28,7 +28,9 @@ final class KcatRows {
                 // kcat does not repeat this request when the leader moves.
                 Row.works(Client.KCAT, "-Q: query offsets by timestamp", KcatRows::queries)
                         .onWholeCluster(),
-                Row.works(Client.KCAT, "-G: consume in a consumer group", KcatRows::readsAsMember));
+                // Nor does it repeat OffsetFetch when the coordinator moves.
+                Row.works(Client.KCAT, "-G: consume in a consumer group", KcatRows::readsAsMember)
+                        .onWholeCluster());
     }
 
     private static void producesAndConsumesEveryCodec(Stage stage) throws Exception {
