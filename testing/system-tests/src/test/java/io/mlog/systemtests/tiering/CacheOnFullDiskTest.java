@@ -47,8 +47,13 @@ class CacheOnFullDiskTest {
                 // More than would fit beside the cache.
                 Numbered.write(
                         broker.address(), filler, (DISK_MIB - REMOTE_MIB + 8) * Numbered.PER_MIB);
-                fill(broker, filler);
-                filler.await("the cache is empty", () -> cacheBytes(broker) == 0);
+                // The cache shrinks in the background, so there can be space after a rejection.
+                filler.await(
+                        "the cache is empty",
+                        () -> {
+                            fill(broker, filler);
+                            return cacheBytes(broker) == 0;
+                        });
                 leaveLessThanTheReserve(directory.resolve("data"));
 
                 try (var consumer =
