@@ -14,7 +14,6 @@
     <test.timeoutSeconds>4500</test.timeoutSeconds>
     <!-- These tests wait for much of their time. A fork-join pool would start another class whenever one waits. -->
     <test.classes>concurrent</test.classes>
-    <test.classesPerCpu>1.5</test.classesPerCpu>
     <test.classOrder>io.mlog.systemtests.harness.ClassOrder</test.classOrder>
     <test.executor>worker_thread_pool</test.executor>
     <test.methodTimeout>300 s</test.methodTimeout>
