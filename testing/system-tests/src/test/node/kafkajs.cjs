@@ -3,7 +3,7 @@
 // copy: COUNT records in transactions, as ScriptTransactions.java says
 const assert = require("node:assert");
 const fs = require("node:fs");
-const { Kafka, KafkaJSConnectionError, CompressionTypes, logLevel } = require("kafkajs");
+const { Kafka, CompressionTypes, logLevel } = require("kafkajs");
 
 const [command, addresses, topic, group, count] = process.argv.slice(2);
 const kafka = new Kafka({ clientId: "kafkajs", brokers: addresses.split(","), logLevel: logLevel.ERROR });
@@ -117,14 +117,13 @@ async function administerGroups() {
     try {
       return (await admin.listGroups()).groups.some(({ groupId }) => groupId === group);
     } catch (error) {
-      // kafkajs queries every broker, and does not retry if one has just stopped or still loads its groups.
-      if (error instanceof KafkaJSConnectionError) return error.message;
+      // kafkajs queries every broker, and does not retry if one still loads its groups.
       if (error.type === "GROUP_LOAD_IN_PROGRESS") return "loading";
       throw error;
     }
   };
   await eventually(true, listed);
-  // Offsets are set by a member, whose goodbye may be lost with the coordinator that restarts.
+  // kafkajs sets offsets by joining the group.
   await eventually("Empty", async () => (await admin.describeGroups([group])).groups[0].state);
   await admin.deleteGroups([group]);
   await eventually(false, listed);

@@ -119,8 +119,8 @@ class ClusterMatrixTest {
         }
     }
 
-    /** A restart is over when the coordinators have moved back, a few seconds later. */
-    private static void awaitPreferredCoordinators(Admin admin) {
+    /** A restart is over when the coordinators have moved back and have loaded their groups. */
+    private static void awaitPreferredCoordinators(Admin admin) throws Exception {
         Await.until(
                 LIMIT,
                 "the preferred leaders of the internal topics",
@@ -138,6 +138,8 @@ class ClusterMatrixTest {
                             .flatMap(topic -> topic.partitions().stream())
                             .allMatch(each -> each.replicas().getFirst().equals(each.leader()));
                 });
+        // The admin client repeats ListGroups while a coordinator is loading.
+        admin.listGroups().all().get();
     }
 
     /** As an operator does it: when the others can do without it, and until it has caught up. */

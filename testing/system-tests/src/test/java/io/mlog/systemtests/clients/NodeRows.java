@@ -27,17 +27,21 @@ final class NodeRows {
                 kafkajs("idempotent producer", stage -> writes(stage, KAFKAJS, "write-idempotent")),
                 kafkajs("producer with gzip", stage -> writes(stage, KAFKAJS, "write-gzip"))
                         .onWholeCluster(),
+                // The admin client of kafkajs does not retry after a lost connection.
                 kafkajs(
-                        "admin: topics, partitions, configs, offsets, cluster",
-                        stage -> administers(stage, KAFKAJS)),
+                                "admin: topics, partitions, configs, offsets, cluster",
+                                stage -> administers(stage, KAFKAJS))
+                        .onWholeCluster(),
                 // kafkajs neither retries nor reports a commit that fails while it disconnects.
                 kafkajs("consumer in a group", stage -> readsAsMember(stage, KAFKAJS, "group"))
                         .onWholeCluster(),
                 // kafkajs does not retry AddOffsetsToTxn or EndTxn when their coordinator moves.
                 kafkajs(ScriptTransactions.WHAT, NodeRows::transacts).onWholeCluster(),
+                // kafkajs does not retry OffsetFetch or DeleteGroups when their coordinator moves.
                 kafkajs(
-                        "admin: set and fetch offsets, list, describe and delete groups",
-                        NodeRows::administersGroups),
+                                "admin: set and fetch offsets, list, describe and delete groups",
+                                NodeRows::administersGroups)
+                        .onWholeCluster(),
                 platformatic(
                                 "producer with acks=all",
                                 stage -> writes(stage, PLATFORMATIC, "write"))
