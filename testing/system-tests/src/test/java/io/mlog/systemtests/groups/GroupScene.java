@@ -40,6 +40,10 @@ final class GroupScene implements AutoCloseable {
     private final CommitWatch commits;
     private final Load load;
     private int named;
+    private int settledGeneration;
+
+    /** How long the group took to settle after a change, and in how many rebalances. */
+    record Settled(Duration time, int rebalances) {}
 
     GroupScene(
             String addresses,
@@ -115,12 +119,15 @@ final class GroupScene implements AutoCloseable {
 
     /**
      * Waits until every partition is read and the members share them evenly, so that nothing more
-     * has to move; the time that this took.
+     * has to move.
      */
-    Duration settle(Duration limit) {
+    Settled settle(Duration limit) {
         long began = System.nanoTime();
         Await.until(limit, "the group to settle", this::isSettled);
-        return Duration.ofNanos(System.nanoTime() - began);
+        Duration time = Duration.ofNanos(System.nanoTime() - began);
+        int before = settledGeneration;
+        settledGeneration = ownership.latestGeneration();
+        return new Settled(time, settledGeneration - before);
     }
 
     private boolean isSettled() {

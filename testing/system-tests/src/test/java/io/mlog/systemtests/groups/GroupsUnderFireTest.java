@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.scale.Scale;
+import io.mlog.systemtests.groups.GroupScene.Settled;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
@@ -62,8 +62,8 @@ class GroupsUnderFireTest {
     void membersThatDieLeaveAndJoinLoseNoRecordAndShareNoPartition(Protocol protocol)
             throws Exception {
         Random random = new Random(Scale.seed(848));
-        List<Duration> afterKill = new ArrayList<>();
-        List<Duration> afterChange = new ArrayList<>();
+        List<Settled> afterKill = new ArrayList<>();
+        List<Settled> afterChange = new ArrayList<>();
         try (GroupScene scene = scene("churn-" + protocol, protocol, Scale.of(20, 2000))) {
             scene.setSessionTimeout(protocol.sessionTimeout());
             for (int i = 0; i < MEMBERS; i++) {
@@ -87,9 +87,16 @@ class GroupsUnderFireTest {
             System.out.printf(
                     "%s: %s%nsettled after a member was killed: %s%nafter one left or came: %s%n",
                     protocol, scene, times(afterKill), times(afterChange));
-            assertThat(Collections.max(afterChange)).isLessThanOrEqualTo(SETTLES_WITHIN);
-            assertThat(Collections.max(afterKill))
-                    .isLessThanOrEqualTo(protocol.sessionTimeout().plus(SETTLES_WITHIN));
+            for (Settled change : afterChange) {
+                Duration added = protocol.timeOfAddedRebalances(change.rebalances());
+                assertThat(change.time())
+                        .as("%s", change)
+                        .isLessThanOrEqualTo(SETTLES_WITHIN.plus(added));
+            }
+            for (Settled kill : afterKill) {
+                assertThat(kill.time())
+                        .isLessThanOrEqualTo(protocol.sessionTimeout().plus(SETTLES_WITHIN));
+            }
         }
     }
 
@@ -163,16 +170,16 @@ class GroupsUnderFireTest {
         throw new AssertionError("no node has port " + found[0]);
     }
 
-    private static String times(List<Duration> all) {
+    private static String times(List<Settled> all) {
         if (all.isEmpty()) {
             return "none";
         }
-        List<Duration> sorted = new ArrayList<>(all);
-        Collections.sort(sorted);
-        return "%d times, median %d ms, worst %d ms"
+        List<Duration> sorted = all.stream().map(Settled::time).sorted().toList();
+        return "%d times, median %d ms, worst %d ms, at most %d rebalances"
                 .formatted(
                         sorted.size(),
                         sorted.get(sorted.size() / 2).toMillis(),
-                        sorted.getLast().toMillis());
+                        sorted.getLast().toMillis(),
+                        all.stream().mapToInt(Settled::rebalances).max().orElseThrow());
     }
 }

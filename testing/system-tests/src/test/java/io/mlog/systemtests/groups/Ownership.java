@@ -15,8 +15,10 @@ final class Ownership {
     private final Map<TopicPartition, String> owners = new HashMap<>();
     private final Map<TopicPartition, Map<Integer, String>> byGeneration = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private int latestGeneration;
 
     synchronized void assigned(String member, int generation, Iterable<TopicPartition> partitions) {
+        latestGeneration = Math.max(latestGeneration, generation);
         for (TopicPartition partition : partitions) {
             String before = owners.put(partition, member);
             if (before != null && !before.equals(member)) {
@@ -45,6 +47,10 @@ final class Ownership {
 
     synchronized void died(String member) {
         owners.values().removeIf(member::equals);
+    }
+
+    synchronized int latestGeneration() {
+        return latestGeneration;
     }
 
     synchronized int owned() {
