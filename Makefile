@@ -25,7 +25,7 @@ help: ## show this list
 
 tools:
 	@NEED_JAVAC=1 bin/find-jdk >/dev/null
-	@command -v mvn >/dev/null || { echo "mlog: building requires Maven 3.8.7 or newer, but there is no mvn on PATH: install it, for example with 'apt-get install maven' or 'brew install maven'." >&2; exit 1; }
+	@command -v mvn >/dev/null || { echo "mlog: building requires Maven 3.10 or newer, but there is no mvn on PATH: install it, for example from https://maven.apache.org/download.cgi or with 'brew install maven'." >&2; exit 1; }
 
 dist/.built: $(SOURCES)
 	@$(MAKE) --no-print-directory tools

@@ -68,6 +68,7 @@
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 
     <netty.version>4.2.22.Final</netty.version>
+    <!-- Avro and Kafka need Jackson 2. Jackson 3 has other packages, so it would be a second copy. -->
     <jackson.version>2.23.1</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -76,7 +77,7 @@
     <logback.version>1.6.10</logback.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- Corrected by the cluster module: decision 5 says how to raise it. -->
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <!-- The field order of its messages is read by our codec: pinned exactly, touched only by the cluster module. -->
     <scalecube.version>2.7.10</scalecube.version>
     <!-- Internal classes of these jars are our codec and our group coordinator: pinned exactly, touched only by the kafka and groups modules. -->
@@ -84,14 +85,16 @@
     <!-- What Kafka's group coordinator loads, in the versions that it asks for. -->
     <yammer.version>2.2.0</yammer.version>
     <hash4j.version>0.22.0</hash4j.version>
-    <re2j.version>1.8</re2j.version>
+    <pcollections.version>4.0.2</pcollections.version>
+
+    <re2j.version>1.9</re2j.version>
     <avro.version>1.12.2</avro.version>
     <wire.version>7.2.2</wire.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Version 3 needs Jackson 3. -->
     <networknt.version>2.0.8</networknt.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <aws.version>2.59.7</aws.version>
-    <pcollections.version>4.0.2</pcollections.version>
+    <aws.version>2.61.10</aws.version>
     <!-- What Kafka's tools in the image load, in the versions that Kafka asks for. -->
     <commons.validator.version>1.10.1</commons.validator.version>
     <jopt.version>5.0.4</jopt.version>
@@ -107,7 +110,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <cyclonedx.version>12.2.0</cyclonedx.version>
+    <cyclonedx.version>13.5.0</cyclonedx.version>
     <!-- Fetched by scripts/fuzz; no module depends on it. -->
     <jazzer.version>0.30.0</jazzer.version>
     <asm.version>9.11.1</asm.version>
@@ -217,11 +220,11 @@
         <artifactId>scalecube-cluster</artifactId>
         <version>${scalecube.version}</version>
       </dependency>
-      <!-- A newer patch release than scalecube asks for. -->
+      <!-- A newer release than scalecube asks for. -->
       <dependency>
         <groupId>io.projectreactor</groupId>
         <artifactId>reactor-core</artifactId>
-        <version>3.7.19</version>
+        <version>3.9.1</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.findbugs</groupId>
@@ -237,12 +240,12 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-29</version>
+        <version>1.6.0-3</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.16.0</version>
+        <version>1.17.1</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
@@ -347,7 +350,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.jvm} ${test.pages} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto</argLine>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
@@ -385,14 +388,14 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>tools</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10.0,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -419,7 +422,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -429,23 +432,23 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration><skip>${mlog.internal}</skip></configuration>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.10.2</version>
           <configuration>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <updatePomFile>true</updatePomFile>
@@ -464,7 +467,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <ratchetFrom>${format.since}</ratchetFrom>
             <java>
@@ -604,7 +607,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>

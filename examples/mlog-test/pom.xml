@@ -5,6 +5,7 @@
   <groupId>example</groupId>
   <artifactId>orders</artifactId>
   <version>1</version>
+  <!-- This example uses Java 17, Kafka 3 and JUnit 5 to show that mlog-test supports them. Newer versions work too. -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -39,7 +40,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

@@ -12,7 +12,7 @@
   <name>mlog system-tests, Kafka's programs</name>
   <description>Kafka's command line tools, Streams and Connect on a class path of their own</description>
   <properties>
-    <flink.version>2.1.0</flink.version>
+    <flink.version>2.3.0</flink.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -47,11 +47,11 @@
       <artifactId>connect-mirror</artifactId>
       <version>${kafka.tools.version}</version>
     </dependency>
-    <!-- The example connectors use only the Connect API, so their version can differ from the worker's. -->
+    <!-- The example connectors -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
-      <version>4.3.1</version>
+      <version>${kafka.tools.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -3,14 +3,7 @@
 // resume-*: as group-*, from the group's committed offsets
 import assert from "node:assert";
 import fs from "node:fs";
-
-// Node.js 22 has it; the library needs nothing else that Node.js 20 lacks.
-Promise.withResolvers ??= () => {
-  let resolve, reject;
-  const promise = new Promise((...both) => ([resolve, reject] = both));
-  return { promise, resolve, reject };
-};
-const { Admin, Consumer, Producer, stringDeserializers, stringSerializers } = await import("@platformatic/kafka");
+import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from "@platformatic/kafka";
 
 const [command, addresses, topic, group, count] = process.argv.slice(2);
 const common = { clientId: "platformatic", bootstrapBrokers: addresses.split(",") };

@@ -206,7 +206,7 @@ class MakeTest {
         }
         Ran noMaven = Commands.run(LIMIT, copy.make("tools").env("PATH", tools.toString()));
         assertThat(noMaven.exit()).isEqualTo(2);
-        assertThat(said(noMaven)).singleElement().asString().contains("Maven 3.8.7", "install");
+        assertThat(said(noMaven)).singleElement().asString().contains("Maven 3.10", "install");
 
         Ran noJdk = Commands.run(LIMIT, copy.make("tools").env("MLOG_JAVA_MIN", "99"));
         assertThat(noJdk.exit()).isEqualTo(2);

@@ -237,8 +237,8 @@ class PublishedTest {
                                         "--offline",
                                         "-Daether.offline.protocols=file",
                                         "test",
-                                        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:tree",
-                                        "org.apache.maven.plugins:maven-enforcer-plugin:3.7.0:enforce",
+                                        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:tree",
+                                        "org.apache.maven.plugins:maven-enforcer-plugin:3.8.0:enforce",
                                         "-Denforcer.rules=dependencyConvergence"))
                         .ok();
         assertThat(ran.out()).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
