@@ -69,6 +69,7 @@ final class ScalecubeGossip {
     }
 
     /** Completes when most other members have probably received the new tags. */
+    @SuppressWarnings("NullAway") // Reactor returns a future of @Nullable Void.
     CompletableFuture<Void> describe(byte[] tags) {
         CompletableFuture<Void> spread = cluster.updateMetadata(tags).toFuture();
         spread.exceptionally(e -> {
@@ -79,6 +80,7 @@ final class ScalecubeGossip {
     }
 
     /** Says goodbye and stops. */
+    @SuppressWarnings("NullAway") // Reactor returns a future of @Nullable Void.
     CompletableFuture<Void> leave() {
         cluster.shutdown();
         return cluster.onShutdown().toFuture();
