@@ -4,8 +4,7 @@
 # Each is this machine's file system below a layer in memory, without Java and Maven and with nothing of mlog, and has
 # an address that the others reach. systemctl stands in for systemd (see the file beside this one).
 tests=$(CDPATH= cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
-# The namespace detaches its private copies of other tests' disks, so that those tests can release them.
-cut -d' ' -f2 /proc/self/mounts | grep '/junit-[0-9]*/' | tac | xargs -r umount --lazy --no-mtab --no-canonicalize || true
+. "$tests/detach-disks.sh"
 layers=$(mktemp -d)
 trap 'cd /; umount --lazy "$layers"; rmdir "$layers"' EXIT
 mount -t tmpfs tmpfs "$layers"

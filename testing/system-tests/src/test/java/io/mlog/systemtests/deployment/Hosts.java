@@ -33,14 +33,9 @@ import java.util.stream.Stream;
 final class Hosts implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /**
-     * A new mount namespace inherits the disks that other tests have mounted in their temporary
-     * directories. It detaches its private copies, so that those tests can release their disks.
-     */
     private static final String SETUP =
             """
-            cut -d' ' -f2 /proc/self/mounts | grep '/junit-[0-9]*/' | tac |
-              xargs -r umount --lazy --no-mtab --no-canonicalize || true
+            . "$1"
             hostname unlisted
             mount --bind "$0" /etc/hosts
             ip link set lo up
@@ -80,7 +75,8 @@ final class Hosts implements AutoCloseable {
                                 "sh",
                                 "-ec",
                                 SETUP,
-                                hostsFile.toString()));
+                                hostsFile.toString(),
+                                testFile("shell/detach-disks.sh")));
         processes.push(holder);
         Await.until(LIMIT, "a new host", () -> holder.out().text().contains("ready"));
         return new Host(holder.pid());
