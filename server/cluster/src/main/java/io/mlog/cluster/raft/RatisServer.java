@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.JointConfigurations;
 import org.apache.ratis.server.impl.RatisInternals;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -89,6 +90,7 @@ final class RatisServer {
     }
 
     void start() throws IOException {
+        JointConfigurations.install(division);
         NoRatisBean.start(server, division);
         RatisInternals.takeConfiguredRole(division);
     }

@@ -136,6 +136,67 @@ class ListenerTest {
         }
     }
 
+    @Test
+    void aNewLeaderFinishesAPromotion() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 3)) {
+            PeerId d = cluster.join("d").peer;
+            PeerId e = cluster.join("e").peer;
+            cluster.join("f");
+
+            killLeaderBetweenTheHalves(cluster, new QuorumChange.Promote(Set.of(d, e)));
+
+            assertChangeIsFinished(cluster, List.of("a", "b", "c", "d", "e"), "f");
+        }
+    }
+
+    @Test
+    void aNewLeaderFinishesASwapOfAVoterAndAListener() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 3)) {
+            PeerId d = cluster.join("d").peer;
+
+            killLeaderBetweenTheHalves(cluster, new QuorumChange.Swap(cluster.member("b").peer, d));
+
+            assertChangeIsFinished(cluster, List.of("a", "c", "d"), "b");
+        }
+    }
+
+    /** Of the surviving voters, only "c" has the first entry of the change. None has the second. */
+    private static void killLeaderBetweenTheHalves(Cluster cluster, QuorumChange change)
+            throws Exception {
+        assertThat(cluster.leader().name).isEqualTo("a");
+        eventually("the quorum is stable", () -> cluster.view("a").stable());
+        long committed = cluster.view("a").commitIndex();
+        eventually(
+                "all members have the whole log",
+                () ->
+                        cluster.view("a").members().stream()
+                                .allMatch(member -> member.matchIndex().orElse(-1) >= committed));
+        AtomicInteger secondEntries = new AtomicInteger();
+        for (Cluster.Member member : cluster.others("a")) {
+            cluster.relay("a", member.name)
+                    .watch((relay, frame) -> {
+                        if (appends(frame, half -> half.getOldPeersCount() == 0)) {
+                            relay.stall();
+                            secondEntries.incrementAndGet();
+                        } else if (member.name.equals("b") && appends(frame, _ -> true)) {
+                            relay.stall();
+                        }
+                    });
+        }
+        var _ = cluster.log("a").change(cluster.view("a"), change);
+        eventually("the first entry is committed", () -> secondEntries.get() > 0);
+        cluster.kill("a");
+    }
+
+    private static void assertChangeIsFinished(
+            Cluster cluster, List<String> voters, String listener) throws Exception {
+        cluster.done("c", new AllocateProducerIds(1));
+        cluster.awaitProducerIds(1);
+        eventually("the change is finished", () -> cluster.view("c").stable());
+        assertThat(cluster.voters("c")).isEqualTo(voters);
+        assertThat(cluster.listeners("c")).containsExactly(listener);
+    }
+
     /** Two of three are there, and the log of one says that it listens. */
     @Test
     void aListenerThatMissedItsPromotionVotesForWhoeverCountsOnIt() throws Exception {

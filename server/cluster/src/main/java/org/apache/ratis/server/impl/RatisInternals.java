@@ -16,7 +16,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Corrections to Ratis 3.3.0 that can only be made from its own package. Most concern nodes that
+ * Corrections to Ratis 3.3.1 that can only be made from its own package. Most concern nodes that
  * listen before they vote; decision 5 says how to check them against a new version.
  */
 public final class RatisInternals {

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Ratis's file of term and vote, with a listener that is called before each change is written.
- * Ratis 3.3.0 writes the file without a checksum and has no such listener.
+ * Ratis 3.3.1 writes the file without a checksum and has no such listener.
  */
 public final class ForetoldVotes extends RaftStorageMetadataFileImpl {
     private static final Field META_FILE = field(RaftStorageImpl.class, "metaFile");

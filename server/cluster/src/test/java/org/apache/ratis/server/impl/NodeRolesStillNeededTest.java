@@ -109,6 +109,23 @@ class NodeRolesStillNeededTest {
     }
 
     @Test
+    void aNodeCannotBecomeTheLeaderBetweenTheHalvesOfAPromotion() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("b"));
+        RaftConfigurationProto before = quorum(List.of("b"), List.of("a"));
+        RaftConfigurationProto between =
+                VOTES.toBuilder()
+                        .addAllOldPeers(before.getPeersList())
+                        .addAllOldListeners(before.getListenersList())
+                        .build();
+        b.appendEntries(append(between, false));
+
+        assertThatThrownBy(
+                        () -> new LeaderStateImpl(b),
+                        "Ratis creates one sender for each node itself: JointConfigurations can go")
+                .hasMessageContaining("Found duplicated element a");
+    }
+
+    @Test
     void aNewVoterDoesNotVoteBeforeItHearsThatItHasCaughtUp() throws Exception {
         RaftServerImpl b = ratis.start("b");
         b.appendEntries(append(VOTES, true));
