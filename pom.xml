@@ -574,6 +574,22 @@
       </build>
     </profile>
     <profile>
+      <!-- scripts/check lists these jars, and puts them on the class path of Maven's JVM. -->
+      <id>linters</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- make publish: sources, Javadoc, bills of materials, and poms that need no parent. -->
       <id>release</id>
       <build>
