@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -67,7 +68,9 @@ final class Cluster implements AutoCloseable {
         private Member(String name) {
             this.name = name;
             int number = directories.incrementAndGet();
-            peer = new PeerId(name, "dir-" + number);
+            // Another test's cluster can get a port that this one still calls. The random part
+            // makes its nodes reject those calls, as brokers do.
+            peer = new PeerId(name, "dir-" + number + "-" + UUID.randomUUID());
             directory = root.resolve(name + "-" + number);
         }
 
