@@ -3,6 +3,7 @@ package io.mlog.cluster.raft;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.cluster.raft.rpc.RaftIds;
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.core.metadata.quorum.QuorumView;
@@ -143,7 +144,7 @@ class ListenerTest {
             PeerId e = cluster.join("e").peer;
             cluster.join("f");
 
-            killLeaderBetweenTheHalves(cluster, new QuorumChange.Promote(Set.of(d, e)));
+            killLeaderBetweenTheHalves(cluster, new QuorumChange.Promote(Set.of(d, e)), "b");
 
             assertChangeIsFinished(cluster, List.of("a", "b", "c", "d", "e"), "f");
         }
@@ -152,17 +153,34 @@ class ListenerTest {
     @Test
     void aNewLeaderFinishesASwapOfAVoterAndAListener() throws Exception {
         try (Cluster cluster = Cluster.of(directory, 3)) {
+            PeerId b = cluster.member("b").peer;
             PeerId d = cluster.join("d").peer;
 
-            killLeaderBetweenTheHalves(cluster, new QuorumChange.Swap(cluster.member("b").peer, d));
+            killLeaderBetweenTheHalves(cluster, new QuorumChange.Swap(b, d), "b");
 
             assertChangeIsFinished(cluster, List.of("a", "c", "d"), "b");
         }
     }
 
-    /** Of the surviving voters, only "c" has the first entry of the change. None has the second. */
-    private static void killLeaderBetweenTheHalves(Cluster cluster, QuorumChange change)
-            throws Exception {
+    /** Only "d" can be elected: "b" no longer stands, and the log of "c" is too short. */
+    @Test
+    void aVoterThatMissedASwapVotesForTheNewVoter() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 3)) {
+            PeerId b = cluster.member("b").peer;
+            PeerId d = cluster.join("d").peer;
+
+            killLeaderBetweenTheHalves(cluster, new QuorumChange.Swap(b, d), "c");
+
+            assertChangeIsFinished(cluster, List.of("a", "c", "d"), "b");
+        }
+    }
+
+    /**
+     * All nodes but {@code lagging} get the first entry of a change that makes "d" a voter. None
+     * gets the second.
+     */
+    private static void killLeaderBetweenTheHalves(
+            Cluster cluster, QuorumChange change, String lagging) throws Exception {
         assertThat(cluster.leader().name).isEqualTo("a");
         eventually("the quorum is stable", () -> cluster.view("a").stable());
         long committed = cluster.view("a").commitIndex();
@@ -171,14 +189,18 @@ class ListenerTest {
                 () ->
                         cluster.view("a").members().stream()
                                 .allMatch(member -> member.matchIndex().orElse(-1) >= committed));
+        // The leader can send an entry of the previous change again.
+        ByteString d = RaftIds.of(cluster.member("d").peer).toByteString();
+        Predicate<RaftConfigurationProto> ofChange =
+                half -> half.getPeersList().stream().anyMatch(peer -> peer.getId().equals(d));
         AtomicInteger secondEntries = new AtomicInteger();
         for (Cluster.Member member : cluster.others("a")) {
             cluster.relay("a", member.name)
                     .watch((relay, frame) -> {
-                        if (appends(frame, half -> half.getOldPeersCount() == 0)) {
+                        if (appends(frame, ofChange.and(half -> half.getOldPeersCount() == 0))) {
                             relay.stall();
                             secondEntries.incrementAndGet();
-                        } else if (member.name.equals("b") && appends(frame, _ -> true)) {
+                        } else if (member.name.equals(lagging) && appends(frame, ofChange)) {
                             relay.stall();
                         }
                     });
@@ -221,6 +243,29 @@ class ListenerTest {
             eventually("a leads no more", () -> !cluster.log("a").quorumLeadership().leading());
             cluster.restart("c");
             cluster.done("a", new AllocateProducerIds(1));
+            assertThat(cluster.voters("c")).containsExactly("a", "b", "c");
+        }
+    }
+
+    @Test
+    void aListenerThatMissedItsPromotionVotesForTheOtherNewVoter() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 1)) {
+            PeerId b = cluster.join("b").peer;
+            PeerId c = cluster.join("c").peer;
+            cluster.done("c", new AllocateProducerIds(1));
+            cluster.relay("a", "c")
+                    .watch((relay, frame) -> {
+                        if (appends(frame, configuration -> configuration.getPeersCount() == 3)) {
+                            relay.stall();
+                        }
+                    });
+            cluster.change(new QuorumChange.Promote(Set.of(b, c)));
+            assertThat(cluster.voters("c")).containsExactly("a");
+
+            cluster.kill("a");
+
+            cluster.done("b", new AllocateProducerIds(1));
+            cluster.awaitProducerIds(2);
             assertThat(cluster.voters("c")).containsExactly("a", "b", "c");
         }
     }

@@ -176,21 +176,29 @@ public final class RatisInternals {
     public static RequestVoteReplyProto vote(
             RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
         RaftServerImpl server = (RaftServerImpl) division;
-        if (server.getInfo().getCurrentRole() != RaftPeerRole.LISTENER) {
-            return keepingListeners(server, request, server.requestVote(request));
-        }
         synchronized (server) {
-            boolean listens = server.getInfo().getCurrentRole() == RaftPeerRole.LISTENER;
-            if (listens) {
-                server.getRole().transitionRole(RaftPeerRole.FOLLOWER);
+            if (server.getInfo().isListener()) {
+                return voteAsListener(server, request);
             }
-            try {
-                return server.requestVote(request);
-            } finally {
-                if (listens && server.getInfo().getCurrentRole() == RaftPeerRole.FOLLOWER) {
-                    server.getRole().transitionRole(RaftPeerRole.LISTENER);
-                }
-            }
+        }
+        return keepingListeners(server, request, JointConfigurations.requestVote(server, request));
+    }
+
+    /**
+     * The caller holds the server's lock. In a real election, Ratis would wait for the timer's
+     * thread, which may need that lock. So the timer is stopped first, without waiting.
+     */
+    private static RequestVoteReplyProto voteAsListener(
+            RaftServerImpl server, RequestVoteRequestProto request) throws IOException {
+        if (!request.getPreVote()) {
+            var _ = server.getRole().shutdownFollowerState();
+        }
+        server.getRole().transitionRole(RaftPeerRole.FOLLOWER);
+        try {
+            return JointConfigurations.requestVote(server, request);
+        } finally {
+            server.getRole().transitionRole(RaftPeerRole.LISTENER);
+            resumeElections(server, false);
         }
     }
 

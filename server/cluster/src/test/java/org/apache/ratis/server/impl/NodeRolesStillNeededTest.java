@@ -155,6 +155,60 @@ class NodeRolesStillNeededTest {
     }
 
     @Test
+    void aVoterThatMissedTheAdditionOfACandidateDoesNotVoteForIt() throws Exception {
+        RaftServerImpl b = voterWithoutA();
+
+        assertThat(grants(b, candidacy()))
+                .as(
+                        "Ratis lets a node vote for a candidate that its configuration lacks itself: "
+                                + "JointConfigurations.requestVote can go")
+                .isFalse();
+
+        assertThat(RatisInternals.vote(b, candidacy()).getServerReply().getSuccess()).isTrue();
+        assertThat(b.getRaftConf().containsInConf(voter("a").getId())).isFalse();
+    }
+
+    @Test
+    void aRemovedVoterWithoutNewerEntriesGetsNoVoteAndCannotRaiseTheTerm() throws Exception {
+        RaftServerImpl b = voterWithoutA();
+        RequestVoteRequestProto request =
+                candidacy().toBuilder()
+                        .setPreVote(false)
+                        .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(1))
+                        .build();
+
+        assertThat(RatisInternals.vote(b, request).getServerReply().getSuccess()).isFalse();
+        assertThat(b.getInfo().getCurrentTerm()).isEqualTo(1);
+    }
+
+    private RaftServerImpl voterWithoutA() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("b"), voter("c"));
+        JointConfigurations.install(b);
+        b.appendEntries(append(quorum(List.of("b", "c"), List.of()), false));
+        return b;
+    }
+
+    @Test
+    void aListenerVotesWhileItsElectionTimerWaitsForTheLock() throws Exception {
+        ratis.electionTimeout = TimeDuration.valueOf(20, TimeUnit.MILLISECONDS);
+        RaftServerImpl b = ratis.start("b", voter("a"), listener("b"));
+        Thread timer = b.getRole().getFollowerState().orElseThrow();
+        var vote =
+                new FutureTask<>(() -> {
+                    synchronized (b) {
+                        Await.eventually(() -> timer.getState() == Thread.State.BLOCKED);
+                        return RatisInternals.vote(
+                                b, candidacy().toBuilder().setPreVote(false).build());
+                    }
+                });
+        Thread.ofPlatform().daemon().start(vote);
+
+        assertThat(PlainRatis.done(vote).getServerReply().getSuccess()).isTrue();
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
+        assertThat(b.getRole().getFollowerState()).as("the election timer").isPresent();
+    }
+
+    @Test
     void aVoterThatIsBecomingAListenerWouldStandForElection() throws Exception {
         RaftServerImpl b = ratis.start("b", voter("a"), voter("b"));
         b.appendEntries(
