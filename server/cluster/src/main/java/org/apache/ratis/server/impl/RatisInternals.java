@@ -184,12 +184,15 @@ public final class RatisInternals {
         return keepingListeners(server, request, JointConfigurations.requestVote(server, request));
     }
 
-    /**
-     * The caller holds the server's lock. In a real election, Ratis would wait for the timer's
-     * thread, which may need that lock. So the timer is stopped first, without waiting.
-     */
+    /** The caller holds the server's lock. */
     private static RequestVoteReplyProto voteAsListener(
             RaftServerImpl server, RequestVoteRequestProto request) throws IOException {
+        // A new listener would wait for one more message from the leader, which may be gone.
+        if (server.getRaftConf().containsInConf(server.getId(), RaftPeerRole.LISTENER)) {
+            lifeCycleOf(server)
+                    .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
+        }
+        // In a real election, Ratis would wait for the timer's thread, which may need the lock.
         if (!request.getPreVote()) {
             var _ = server.getRole().shutdownFollowerState();
         }

@@ -155,6 +155,20 @@ class NodeRolesStillNeededTest {
     }
 
     @Test
+    void aNewListenerVotesOnceItsLogHasItsAddition() throws Exception {
+        RaftServerImpl b = ratis.start("b");
+        RatisInternals.takeConfiguredRole(b);
+        assertThatThrownBy(() -> RatisInternals.vote(b, candidacy()))
+                .isInstanceOf(ServerNotReadyException.class);
+
+        RatisInternals.append(b, append(LISTENS, true));
+        RatisInternals.takeConfiguredRole(b);
+
+        assertThat(RatisInternals.vote(b, candidacy()).getServerReply().getSuccess()).isTrue();
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
+    }
+
+    @Test
     void aVoterThatMissedTheAdditionOfACandidateDoesNotVoteForIt() throws Exception {
         RaftServerImpl b = voterWithoutA();
 
