@@ -121,9 +121,10 @@ final class SecurityPagesTest {
                 .play("closed")
                 .miss("bob");
         assertThat(admin.listUsers()).noneMatch(user -> user.name().equals("bob"));
-        assertThat(console.cluster.node(1).output())
-                .contains("\"on\":\"user bob\"")
-                .doesNotContain("one & ä");
+        // The console can send a change to any broker.
+        assertThat(console.cluster.nodes().stream().map(n -> console.cluster.node(n).output()))
+                .anyMatch(output -> output.contains("\"on\":\"user bob\""))
+                .noneMatch(output -> output.contains("one & ä"));
     }
 
     @Test
