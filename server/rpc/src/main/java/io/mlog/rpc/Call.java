@@ -276,6 +276,11 @@ final class Call {
         exchange.whenAbandoned(cancel);
     }
 
+    /** Whether the client has disconnected, so that no response is needed. */
+    boolean isAbandoned() {
+        return exchange.isAbandoned();
+    }
+
     /** The address at which this client reached the broker. */
     HostPort localAddress() {
         return exchange.localAddress();

@@ -251,6 +251,10 @@ final class FetchHandler {
     private boolean search(boolean onWorker, PartitionFetched fetched, Reading reading) {
         boolean over = true;
         try (WorkMemory room = new WorkMemory(memory, onWorker ? MEMORY_WAIT_MS : 0)) {
+            // The workers are few, so a response for nobody would delay the other clients.
+            if (onWorker && reading.call.isAbandoned()) {
+                return true;
+            }
             if (fetched.records().sizeBytes() > BatchIterator.PIECE_BYTES
                     && !reading.call.hasRoomForLargeAnswer()) {
                 readAgainSoon(reading);

@@ -46,6 +46,9 @@ public interface JsonExchange {
      */
     void whenAbandoned(Runnable cancel);
 
+    /** Whether the connection has ended before the response was written. */
+    boolean isAbandoned();
+
     /**
      * Runs {@code task} exactly once on the connection's event loop: immediately when called there,
      * otherwise soon. Also when the connection is gone, so that the task can release its resources.

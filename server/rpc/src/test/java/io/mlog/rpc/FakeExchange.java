@@ -19,12 +19,14 @@ abstract class FakeExchange implements JsonExchange {
     boolean hasRoom = true;
     private final AwaitSlot awaitSlot = new AwaitSlot();
     private Runnable abandon = () -> {};
+    private volatile boolean disconnected;
 
     /** Takes the payload of one response. */
     abstract void received(byte[] payload);
 
     /** Abandons the last request that began to wait. */
     void disconnect() {
+        disconnected = true;
         paused.clear();
         abandon.run();
     }
@@ -58,6 +60,11 @@ abstract class FakeExchange implements JsonExchange {
     @Override
     public void whenAbandoned(Runnable cancel) {
         abandon = cancel;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return disconnected;
     }
 
     @Override

@@ -253,6 +253,22 @@ class FetchRpcTest {
     }
 
     @Test
+    void aWorkerSkipsTheFetchOfAClientThatHasDisconnected() throws Exception {
+        rpc.close();
+        rpc = RpcFixture.servingWithHandOvers();
+        fill(10, 10, "gzip");
+        rpc.send(new FetchBatch.Request("t", 0, 0, 10, 1 << 20, 0, false));
+        eventually("the fetch waits for a worker", () -> !rpc.handedOver.isEmpty());
+
+        rpc.disconnect();
+        rpc.handedOver.remove().run();
+
+        assertThat(rpc.broker.records.slicesOut).hasValue(0);
+        // The fixture keeps every response, so one for the fetch would come before this one.
+        assertThat(rpc.call(new ListTopics.Request())).isInstanceOf(ListTopics.Response.class);
+    }
+
+    @Test
     void compressedBatchesAreOpenedElsewhereWhileOthersAreAnswered() throws Exception {
         try (RpcFixture shared = RpcFixture.servingWithHandOvers()) {
             RpcFixture before = rpc;

@@ -254,6 +254,11 @@ final class JsonSession implements ProtocolSession {
         }
 
         @Override
+        public synchronized boolean isAbandoned() {
+            return abandoned;
+        }
+
+        @Override
         public void execute(Runnable task) {
             connection.execute(task);
         }
@@ -261,12 +266,9 @@ final class JsonSession implements ProtocolSession {
         @Override
         public void executeLater(Runnable task) {
             connection.executeLater(() -> {
-                synchronized (this) {
-                    if (abandoned) {
-                        return;
-                    }
+                if (!isAbandoned()) {
+                    task.run();
                 }
-                task.run();
             });
         }
 
