@@ -78,6 +78,8 @@ class LeaderKillTest {
                 mlog.awaitProgress(LIMIT);
                 killOne(victim(i), kafka, mlog, times);
             }
+            // Judging a topic waits until the brokers buffer no appends, also for the other topic.
+            mlog.finish();
             assertThat(byKafka.judge(LIMIT)).isEmpty();
             assertThat(byMlog.judge(LIMIT)).isEmpty();
             assertThat(kafka.failed() + mlog.failed()).isZero();
