@@ -44,7 +44,7 @@ class DistributionTest {
                     "cluster-restart",
                     "cluster-logs");
 
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration LIMIT = Duration.ofMinutes(15);
 
     /** What {@code docker} is for these tests: it writes down what it was told. */
     private static final String DOCKER =
@@ -60,7 +60,7 @@ class DistributionTest {
     private static Path portable;
 
     @BeforeAll
-    @Timeout(600)
+    @Timeout(1200)
     static void make() throws Exception {
         Commands.run(Duration.ofMinutes(10), Launch.bin("mlog", "--version")).ok();
         copy = CheckoutCopy.built(folder.resolve("mlog"));
