@@ -6,10 +6,12 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
+import io.mlog.client.ConnectionConfig;
 import io.mlog.model.Plural;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,7 +96,9 @@ final class RestoreCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = TimeSpan.Seconds.class,
             defaultValue = "1h",
-            description = "How long to wait for all partitions (default: ${DEFAULT-VALUE}).")
+            description =
+                    "How long to wait for the plan, and then for all partitions (default:"
+                            + " ${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
     private final Set<String> warned = new HashSet<>();
@@ -102,18 +106,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            RestoreCluster.Response plan = admin.restore(request(from, true, OptionalLong.empty()));
-            while (dryRun && plan.unchecked() > 0 && plan.phase() == Phase.PLANNED) {
-                say(
-                        "checking objects: %s left"
-                                .formatted(Plural.of(plan.unchecked(), "partition")));
-                plan =
-                        admin.restore(
-                                request(
-                                        sourceUrl(plan),
-                                        true,
-                                        OptionalLong.of(plan.backupIndex())));
-            }
+            // Without a cluster, the command fails after the usual request timeout.
+            var _ = admin.findRaftLeader();
+            RestoreCluster.Response plan = plan();
             tell(RestoreText.plan(plan, takeOver), plan);
             if (dryRun) {
                 return plan.incomplete() > 0 ? 1 : 0;
@@ -126,6 +121,39 @@ final class RestoreCommand implements Callable<Integer> {
                 return 1;
             }
             return follow(admin, plan);
+        }
+    }
+
+    /**
+     * A plan reads many objects, and the controller makes one plan at a time. An early retry would
+     * only queue more work, so these requests have their own timeouts.
+     */
+    private RestoreCluster.Response plan() {
+        ConnectionConfig usual = connect.connection();
+        long seconds =
+                Math.clamp(
+                        timeoutSeconds,
+                        usual.requestTimeout().toSeconds(),
+                        TimeUnit.DAYS.toSeconds(1));
+        ConnectionConfig config =
+                usual.toBuilder()
+                        .patience(usual.requestTimeout())
+                        .requestTimeout(Duration.ofSeconds(seconds))
+                        .build();
+        try (AdminClient admin = AdminClient.connect(config)) {
+            RestoreCluster.Response plan = admin.restore(request(from, true, OptionalLong.empty()));
+            while (dryRun && plan.unchecked() > 0 && plan.phase() == Phase.PLANNED) {
+                say(
+                        "checking objects: %s left"
+                                .formatted(Plural.of(plan.unchecked(), "partition")));
+                plan =
+                        admin.restore(
+                                request(
+                                        sourceUrl(plan),
+                                        true,
+                                        OptionalLong.of(plan.backupIndex())));
+            }
+            return plan;
         }
     }
 
