@@ -76,9 +76,9 @@ final class DescribeLinkTest {
 
             files.mlog("link", "pause", "old").ok();
             source.produce(topic, 0, 1_000);
-            assertThat(awaitDescription(files, "75 %"))
+            assertThat(awaitDescription(files, "lag     1000"))
                     .containsPattern("state +paused")
-                    .containsPattern("lag +1000")
+                    .containsPattern("copied +75 %")
                     .doesNotContain("time left")
                     .contains("A cutover is not possible yet");
             assertThat(files.mlog("why", "cluster").out()).contains("Link old is paused");
