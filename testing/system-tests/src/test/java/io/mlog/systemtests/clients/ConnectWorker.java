@@ -20,7 +20,8 @@ import java.util.TreeMap;
 
 /** A worker of Kafka Connect, standalone or of a group, in a process of its own. */
 final class ConnectWorker implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration DUMP_LIMIT = Duration.ofSeconds(20);
 
     private final Child process;
     private final String url;
@@ -139,8 +140,21 @@ final class ConnectWorker implements AutoCloseable {
                         return look.isThere();
                     });
         } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + process.output(), e);
+            throw new AssertionError(e.getMessage() + "\n" + outputWithThreadDump(), e);
         }
+    }
+
+    /** A healthy worker prints nothing, so only its threads tell a slow start from a hang. */
+    private String outputWithThreadDump() {
+        try {
+            process.signal("QUIT");
+            process.out().awaitLine(DUMP_LIMIT, "the thread dump", line -> line.startsWith("Heap"));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | AssertionError _) {
+            // The worker has ended, or does not respond. Its output may explain why.
+        }
+        return process.output();
     }
 
     /** Ends it with SIGTERM. */

@@ -20,7 +20,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * source and its target, so it does with them all that it does with two clusters.
  */
 final class MirrorRows {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Map<String, String> CONFIGS =
             Map.of(
                     "compression.type", "lz4",

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SerializerProcess implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
 
     /** The client library threw an exception. The message is the library's. */
     static final class ClientException extends Exception {

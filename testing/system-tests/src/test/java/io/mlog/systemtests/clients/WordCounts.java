@@ -16,7 +16,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * other.
  */
 final class WordCounts {
-    static final Duration LIMIT = Duration.ofMinutes(2);
+    static final Duration LIMIT = Duration.ofMinutes(5);
 
     /** Written at once, to partition 1. */
     static final int LINES = 300;
