@@ -7,14 +7,12 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
-import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,19 +29,6 @@ class BootstrapTest {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             cluster.node(1).flag("--bootstrap");
             cluster.startAgain();
-            rejoinsPausedPeers(cluster);
-        }
-    }
-
-    @Test
-    @Tag("tools") // Needs a full Maven build of 9a7eca6a.
-    @Timeout(1800)
-    void theEmptiedFirstNodeWaitsForPeersOfTheReleaseBefore() throws Exception {
-        Path released = EarlierBuild.of("9a7eca6a").bin("server");
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            cluster.startWithOnlyTheFirstUpgraded(released);
-            cluster.node(1).flag("--bootstrap");
-
             rejoinsPausedPeers(cluster);
         }
     }

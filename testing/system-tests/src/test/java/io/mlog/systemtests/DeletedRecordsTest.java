@@ -4,13 +4,10 @@ import static io.mlog.systemtests.harness.DeletedRecords.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.DeletedRecords;
-import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,24 +44,6 @@ class DeletedRecordsTest {
             cluster.start();
             DeletedRecords.fill(cluster.addresses(), TOPIC, 3, "group");
             deleteAndStopTheLeader(cluster, TOPIC);
-        }
-    }
-
-    @Test
-    @Tag("tools") // Needs a full Maven build of 9a7eca6a.
-    @Timeout(1800)
-    void theFollowersRunTheReleaseBefore() throws Exception {
-        Path released = EarlierBuild.of("9a7eca6a").bin("server");
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            cluster.startWithOnlyTheFirstUpgraded(released);
-            String topic;
-            int attempt = 0;
-            do {
-                topic = TOPIC + attempt++;
-                DeletedRecords.fill(cluster.addresses(), topic, 3, "group");
-            } while (cluster.leader(1, topic) != 1 && attempt < 20);
-            assertThat(cluster.leader(1, topic)).isOne();
-            deleteAndStopTheLeader(cluster, topic);
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
-import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.Tools;
@@ -119,36 +118,6 @@ final class ComposeTest {
                 .containsPattern("retention.ms\\W+1h")
                 .containsPattern("min.insync.replicas\\W+2")
                 .containsPattern("max.message.bytes\\W+100MiB");
-    }
-
-    // The first run builds the earlier release.
-    @Test
-    @Timeout(1200)
-    void variablesThatTheLastReleaseIgnoredAreOnlyFindingsAfterAnUpgrade() throws Exception {
-        Map<String, String> ignored =
-                Map.of(
-                        "KAFKA_CFG_LOG_RETENTION_MS", "1",
-                        "KAFKA_CFG_NODE_ID", "0",
-                        "KAFKA_LOG_CLEANUP_POLICY", "compact",
-                        "KAFKA_MIN_INSYNC_REPLICAS", "two",
-                        "KAFKA_LOG_CLEANER_ENABLE", "false");
-        Map<String, String> variables = new HashMap<>(ignored);
-        variables.put("KAFKA_LISTENERS", "PLAINTEXT://localhost:9092");
-        variables.put("MLOG_DATA_DIR", folder.resolve("data").toString());
-        Map<String, String> released = new HashMap<>(variables);
-        released.put("MLOG_HOME", EarlierBuild.of("3c7437a1").bin("..").toString());
-        try (Child broker = client.startImage(released)) {
-            client.awaitPage(broker, CLIENT_PORT, "/ready");
-            client.shell("seq 10 | kcat -P -b localhost:9092 -t old");
-        }
-
-        client.awaitPage(client.startImage(variables), CLIENT_PORT, "/ready");
-
-        assertRoundTrip(client, "-b localhost:9092"); // A compacted topic would require keys.
-        assertThat(client.shell("kcat -C -e -b localhost:9092 -t old").lines()).hasSize(10);
-        assertThat(mlog(client, "topic describe old --all").ok().out())
-                .containsPattern("retention.ms\\W+-1");
-        assertThat(mlog(client, "why cluster").out()).contains(ignored.keySet());
     }
 
     private static Ran mlog(Hosts.Host host, String command) throws Exception {

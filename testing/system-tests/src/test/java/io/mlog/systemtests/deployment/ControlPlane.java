@@ -131,25 +131,6 @@ final class ControlPlane {
         return List.of(nodes.strip().replace(namespace + "-", "").split(" "));
     }
 
-    /**
-     * Deletes a pod and its volume claim, and waits for the new claim. The scheduler can place the
-     * next pod before it learns of the claim's deletion. That pod keeps the claim in use, so it is
-     * deleted too.
-     */
-    void replaceVolume(String pod) throws Exception {
-        shell(
-                """
-                claim() { kubectl get pvc/data-%1$s --ignore-not-found -o 'jsonpath={.metadata.uid}'; }
-                old=$(claim)
-                kubectl delete pvc/data-%1$s --wait=false
-                until new=$(claim); [[ $new && $new != "$old" ]]; do
-                  kubectl delete pod/%1$s --force --wait=false --ignore-not-found
-                  sleep 1
-                done
-                """
-                        .formatted(pod));
-    }
-
     /** Waits until the scheduler gives this reason for a pod that it cannot place. */
     void awaitUnschedulable(String reason) throws Exception {
         shell(

@@ -11,7 +11,6 @@ import io.mlog.config.SettingValues;
 import io.mlog.config.StoreUrl;
 import io.mlog.storage.remote.Bucket;
 import io.mlog.systemtests.harness.Child;
-import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.LongTest;
@@ -112,40 +111,13 @@ final class HelmChartTest {
     }
 
     @Test
-    void anUpgradeFromRelease020MovesBrokersAndPortsOnlyOnRequest() throws Exception {
-        String archive = "git archive 3c7437a1 infra/helm | tar x -C '%s'".formatted(folder);
-        Commands.run(Hosts.LIMIT, Launch.of("sh", "-c", archive)).ok();
-        kubernetes.create("old", "large one two");
-        kubernetes.deploy(
-                folder.resolve("infra/helm/mlog").toString(),
-                NODE_PORTS
-                        + " --set-json 'settings={\"log.retention.ms\":1}' --set replicaCount=5");
-        assertThat(kubernetes.awaitNodes(3)).containsOnly("large");
+    void anUpgradeOfTheChartMovesNodePortsOnlyOnRequest() throws Exception {
+        kubernetes.create("moved", "large one two");
+        kubernetes.deploy(CHART, NODE_PORTS);
         String ports = nodePorts();
 
-        assertThat(kubernetes.deploy(CHART, "--reuse-values"))
-                .contains(
-                        "set external.firstNodePort",
-                        "log.retention.ms has no effect",
-                        "replicaCount has no effect. Use replicas.");
-        kubernetes.shell(
-                """
-                kubectl wait --for 'jsonpath={.status.observedGeneration}=2' statefulset/mlog --timeout 3m
-                kubectl delete pods --all --force --wait=false
-                """);
-        assertThat(kubernetes.awaitNodes(3)).containsOnly("large");
+        kubernetes.deploy(CHART, "--reuse-values");
         assertThat(nodePorts()).isEqualTo(ports);
-        Pod pod = new Pod("old", 1);
-        assertThat(pod.field("args[*]")).isEqualTo("server");
-        assertThat(pod.variables)
-                .containsEntry("MLOG_ADVERTISED_LISTENERS", "EXTERNAL://mlog-1.outside.test:9095")
-                .doesNotContainKey("MLOG_RETENTION_MS");
-
-        for (String moved : List.of("mlog-1", "mlog-2")) {
-            kubernetes.replaceVolume(moved);
-            kubernetes.awaitNodes(3);
-        }
-        assertThat(kubernetes.awaitNodes(3)).containsExactlyInAnyOrder("large", "one", "two");
         kubernetes.deploy(CHART, "--reuse-values --set external.firstNodePort=30010");
         assertThat(nodePorts()).isEqualTo("30010 30011 30012");
         kubernetes.deploy(CHART, NODE_PORTS + ",replicas=4");

@@ -70,17 +70,4 @@ public final class ClusterProcesses extends TestCluster {
         }
         return node;
     }
-
-    /**
-     * Bootstraps the cluster with an earlier release, and then restarts the first broker with this
-     * build. A cluster that this build bootstraps has a metadata version which the others lack.
-     */
-    public void startWithOnlyTheFirstUpgraded(Path released) throws Exception {
-        nodes().forEach(node -> node(node).program(released));
-        start();
-        node(1).stop();
-        node(1).ownProgram();
-        startAgain(List.of(1));
-        awaitConverged();
-    }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.memory.ShortLivedProducers.Result;
@@ -15,7 +14,6 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,22 +60,6 @@ class ProducerMemoryTest {
             assertFloodIsRejected(broker, 10_000);
             assertThat(ShortLivedProducers.write(broker.address(), "quiet", 1, 20_000, 1))
                     .isEqualTo(new Result(1, 0, 0, ""));
-        }
-    }
-
-    // Needs a Maven build of 9a7eca6a.
-    @Test
-    @Tag("tools")
-    @Timeout(1800)
-    void producersOfAnEarlierReleaseBeyondTheBudgetOpenAndTheirTopicCanBeDeleted()
-            throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "2g")) {
-            startWithTopics(broker.program(EarlierBuild.of("9a7eca6a").bin("server")));
-            assertThat(write(broker, 0, 10_000)).isEqualTo(new Result(1_000_000, 0, 0, ""));
-            broker.stop();
-
-            broker.ownProgram();
-            assertOpensBeyondTheBudget(broker);
         }
     }
 

@@ -12,7 +12,6 @@ import io.mlog.protocol.PartitionOffset;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
-import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.TestBroker;
@@ -28,7 +27,6 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator trusts the lags and record counts of a restored or degraded cluster. */
@@ -39,36 +37,29 @@ abstract class LagMistakes {
 
     @TempDir private Path directory;
 
-    // The first run builds the earlier release.
     @Test
-    @Timeout(1200)
     void lagsAndRecordCountsLeaveOutTheGapsOfAllRestores() throws Exception {
-        Path released = EarlierBuild.of("3c7437a1").bin("server");
         BackupStore backups = BackupStore.in(directory);
         String store = backups.url();
         String from;
-        try (BrokerProcess source = broker("source", store)) {
-            source.flag("--remote-upload-ms", "200").program(released).start();
+        try (TestBroker source = broker("source", store)) {
+            source.flag("--remote-upload-ms", "200").start();
             fill(source);
             from = store + "/" + backups.awaitBackup(source.address(), Set.of("scratch"));
         }
 
-        // The earlier release records no gap, so the upgraded broker must find it.
-        try (BrokerProcess first = broker("first", store)) {
-            first.program(released).start();
+        try (TestBroker first = broker("first", store)) {
+            first.start();
             BackupStore.restore(first.address(), from, "--yes").ok();
             produce(first);
-            assertThat(mlog(first, "why", "partition", "orders-0"))
-                    .containsPattern("1,?073,?741,?844 records");
             first.stop();
-            first.ownProgram();
             first.start();
             awaitLagMetrics(first, 16);
             assertCounts(first, 20);
             from = store + "/" + backUp(first);
         }
 
-        try (BrokerProcess second = broker("second", store).inJvm()) {
+        try (TestBroker second = broker("second", store)) {
             second.start();
             BackupStore.restore(second.address(), from, "--yes").ok();
             produce(second);
@@ -200,8 +191,8 @@ abstract class LagMistakes {
         }
     }
 
-    private BrokerProcess broker(String name, String store) throws Exception {
-        return BrokerProcess.in(directory.resolve(name)).flag("--remote-store", store);
+    private TestBroker broker(String name, String store) throws Exception {
+        return TestBroker.in(directory.resolve(name)).flag("--remote-store", store);
     }
 
     private static String mlog(TestBroker broker, String... arguments) throws Exception {

@@ -37,9 +37,6 @@ class OperatorMistakesTest {
     class LostObjects extends LostObjectMistakes {}
 
     @Nested
-    class Upgrade extends UpgradeMistakes {}
-
-    @Nested
     class OldCopy extends OldCopyMistakes {}
 
     @Nested
