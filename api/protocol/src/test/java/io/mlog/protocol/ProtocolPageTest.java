@@ -223,7 +223,7 @@ class ProtocolPageTest {
     }
 
     /** Where a request may have text it is written as base64. */
-    private static JsonNode withTextsAsBase64(JsonNode message) {
+    static JsonNode withTextsAsBase64(JsonNode message) {
         if (message instanceof ObjectNode object) {
             ObjectNode result = MAPPER.createObjectNode();
             object.propertyStream()

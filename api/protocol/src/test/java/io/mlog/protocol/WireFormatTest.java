@@ -126,7 +126,7 @@ class WireFormatTest {
     }
 
     /** Decodes and encodes a message. Returns its JSON, or the error code and message. */
-    private static String encodeAgain(String json) throws IOException {
+    static String encodeAgain(String json) throws IOException {
         String type = MAPPER.readTree(json).get("type").asText();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
