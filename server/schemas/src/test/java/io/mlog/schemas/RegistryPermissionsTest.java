@@ -66,6 +66,7 @@ class RegistryPermissionsTest extends RegistryFixture {
                     ALTER_CONFIGS kafka-cluster | PUT /config                                       | {'compatibility':'NONE'}
                     ALTER_CONFIGS kafka-cluster | PUT /config/:.test:                               | {'compatibility':'NONE'}
                     ALTER_CONFIGS kafka-cluster | DELETE /mode                                      |
+                    ALTER_CONFIGS kafka-cluster | DELETE /schemas/lost                              |
                     """)
     void aRouteNeedsItsPermission(String needed, String line, @Nullable String content) {
         String body = content == null ? "" : content.equals("V1") ? body(V1) : json(content);

@@ -7,6 +7,7 @@ import io.mlog.broker.security.Needs.Row;
 import io.mlog.fixtures.TestIssuer;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.scale.ManualPage;
+import io.mlog.scale.ReleasedInterface;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -47,8 +48,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class RequestAccessTest {
-    private static final Path DOCS =
-            Path.of(Objects.requireNonNull(System.getProperty("mlog.root")), "docs");
+    private static final Path EXAMPLES =
+            Path.of(
+                    Objects.requireNonNull(System.getProperty("mlog.root")),
+                    "api/protocol/src/test/resources/examples.jsonl");
     private static final Map<String, String> NAMES =
             Map.of(
                     "TOPIC",
@@ -225,6 +228,35 @@ final class RequestAccessTest {
         ManualPage.at("reference/permissions.md").assertSection("requests", Needs.table());
     }
 
+    @Test
+    void everyReleasedRequestRequiresTheSamePermissions() {
+        ReleasedInterface released = new ReleasedInterface("permissions.md");
+        List<String> breaks = requirementsIn(released.text());
+        assertThat(breaks).isNotEmpty();
+        breaks.removeAll(requirementsIn(Needs.table()));
+        released.assertNoBreaks(breaks);
+    }
+
+    /** Returns a line for each request in a table of permissions. */
+    private static List<String> requirementsIn(String table) {
+        List<String> requirements = new ArrayList<>();
+        for (String row : table.lines().filter(line -> line.startsWith("| ")).skip(1).toList()) {
+            String[] cells = row.split(" ?\\| ?", -1);
+            String needs = Stream.of(cells[1].split(", ")).sorted().toList().toString();
+            Map.of("Kafka", cells[3], "JSON RPC", cells[4])
+                    .forEach((protocol, requests) ->
+                            Stream.of(requests.split(", "))
+                                    .filter(request -> !request.isEmpty())
+                                    .forEach(request ->
+                                            requirements.add(
+                                                    "%s %s required %s (%s)"
+                                                            .formatted(
+                                                                    protocol, request, needs,
+                                                                    cells[2]))));
+        }
+        return requirements;
+    }
+
     private static void check(Row row, Callable<List<String>> answers) throws Exception {
         broker.topic("orders");
         TopicPartition partition = new TopicPartition("orders", 0);
@@ -266,6 +298,7 @@ final class RequestAccessTest {
         assertThat(answers.call())
                 .as("with " + row.needs())
                 .noneMatch(answer -> answer.contains("AUTHORIZATION_FAILED"))
+                .noneMatch(answer -> answer.contains("UNKNOWN_TYPE"))
                 .allMatch(answer ->
                         !row.isList()
                                 || answer.contains(NAMES.get(typeOf(row.needs().getFirst()))));
@@ -337,10 +370,10 @@ final class RequestAccessTest {
                 .replaceAll(code -> Errors.forCode(Short.parseShort(code.group(1))).name());
     }
 
-    /** The request is the first example of json-rpc.md that has the fields of the row. */
+    /** The request is the first one in examples.jsonl that has the fields of the row. */
     private static String jsonOf(Row row) throws IOException {
         String example =
-                Files.readAllLines(DOCS.resolve("reference/json-rpc.md")).stream()
+                Files.readAllLines(EXAMPLES).stream()
                         .filter(line ->
                                 line.startsWith("{")
                                         && line.contains("\"type\":\"" + row.request() + '"')

@@ -11,24 +11,31 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.scale.ReleasedInterface;
 import io.mlog.systemtests.harness.SecureFiles;
 import io.mlog.systemtests.harness.TestBroker;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The record routes under TLS, authentication, ACLs and quotas. Each test has its own user. */
 @Timeout(120)
 final class SecureRecordRoutesTest {
     private static final String PASSWORD = "a password for HTTP";
+    private static final String REST_PROXY_JSON = "application/vnd.kafka.json.v2+json";
+    private static final ReleasedInterface RELEASED = new ReleasedInterface("http-permissions.txt");
 
     private static TestBroker broker;
     private static AdminClient admin;
@@ -90,6 +97,59 @@ final class SecureRecordRoutesTest {
                 broker.output()
                         .contains(
                                 "\"who\":\"User:alice\",\"from\":\"127.0.0.1\",\"what\":\"WRITE\",\"on\":\"topic salaries\""));
+    }
+
+    static Stream<String> releasedRoutes() {
+        return RELEASED.text().lines().filter(line -> line.matches("(GET|POST) .*"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasedRoutes")
+    void aReleasedRouteRequiresTheSamePermissions(String row) throws Exception {
+        String name = "route-" + releasedRoutes().toList().indexOf(row);
+        String[] cells = row.replace("NAME", name).split(" *\\| *", -1);
+        superUser.post(records(name, ""), "x").expect(200);
+        Callable<Web.Reply> request = request(user(name), cells[0], body(cells[2], name));
+        List<String> needs = List.of(cells[1].split(", "));
+        admin.alterAcls(needs.stream().map(need -> acl(name, need, true)).toList(), List.of());
+
+        for (String need : needs) {
+            List<Acl> denial = List.of(acl(name, need, false));
+            admin.alterAcls(denial, List.of());
+            assertThat(request.call().response().statusCode())
+                    .as(RELEASED.failure(cells[0] + " without " + need))
+                    .isEqualTo(403);
+            admin.alterAcls(List.of(), denial);
+        }
+        assertThat(request.call().response().statusCode())
+                .as(RELEASED.failure(cells[0] + " with " + needs))
+                .isBetween(200, 299);
+    }
+
+    private static Callable<Web.Reply> request(Web user, String line, String body) {
+        String path = line.substring(line.indexOf('/'));
+        String[] headers =
+                path.startsWith("/v1/")
+                        ? new String[0]
+                        : new String[] {"accept", REST_PROXY_JSON, "content-type", REST_PROXY_JSON};
+        return () ->
+                line.startsWith("GET") ? user.get(path, headers) : user.post(path, body, headers);
+    }
+
+    private static String body(String cell, String topic) throws Exception {
+        return switch (cell) {
+            case "CURSOR" -> superUser.get(records(topic, "")).header("Mlog-Next");
+            case "RECEIPT" -> new Worker(superUser, topic).receiveOne().path("receipt").asText();
+            default -> cell;
+        };
+    }
+
+    /** An ACL such as {@code READ group}, whose user and resource have the same name. */
+    private static Acl acl(String name, String need, boolean allow) {
+        String[] words = need.toUpperCase(Locale.ROOT).split(" ", 2);
+        ResourceType type = ResourceType.valueOf(words[1]);
+        return new Acl(
+                type, name, false, "User:" + name, Acl.ANY, Operation.valueOf(words[0]), allow);
     }
 
     @Test
