@@ -18,7 +18,7 @@ SOURCES := pom.xml docs/operations/runbook.md $(wildcard $(addsuffix /*/pom.xml,
 .DELETE_ON_ERROR:
 .PHONY: help tools build dist package-files build-server build-producer build-consumer build-topic run demo local-cluster-start \
 	local-cluster-stop cluster-up cluster-down cluster-restart cluster-logs create-topic delete-topic \
-	list-topics producer-connect consumer-connect test test-long test-system test-coverage test-one test-changed test-slow simulate chaos fuzz bench format check api docs release-check publish clean
+	list-topics producer-connect consumer-connect test test-long test-system test-coverage test-one test-changed test-slow simulate chaos fuzz bench format check docs release-check publish clean
 
 help: ## show this list
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1: /p' Makefile | awk '{ end = index($$0, ": "); printf "%-28s%s\n", substr($$0, 1, end - 1), substr($$0, end + 2) }'
@@ -151,12 +151,9 @@ bench: build ## benchmark mlog and Apache Kafka on this machine
 format: tools ## format the source code
 	@$(MVN) -q spotless:apply -Dformat.since=$$(scripts/new-files --since 2>/dev/null || echo NONE)
 
-check: tools ## check formatting, Error Prone, NullAway, new scripts, module dependencies and Java API compatibility
+check: tools ## check formatting, Error Prone, NullAway, new scripts and module dependencies
 	@scripts/check
-	@scripts/run-tests --only testing/system-tests test -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
-
-api: tools ## record additions to the public Java API, which must stay compatible from then on
-	@scripts/run-tests --only testing/system-tests test -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.api.record=true
+	@scripts/run-tests --only testing/system-tests test -Dtest=ArchitectureTest -Dsurefire.failIfNoSpecifiedTests=false
 
 docs: build ## regenerate the pages of the manual that come from the code
 	@scripts/run-tests test -Dtest='*PageTest,CliReferenceTest,RequestAccessTest' -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.docs.write=true

@@ -2,6 +2,7 @@ package io.mlog.systemtests.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.ReleasedInterface;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -134,14 +136,37 @@ class ExampleTest {
 
     @Test
     void theTestsOnThePageAreThoseOfTheExamples() throws Exception {
-        StringBuilder examples = new StringBuilder();
-        for (Path source : sources(Checkout.root().resolve("examples"))) {
-            examples.append(Files.readString(source));
-        }
+        String examples = examples();
         String page = Files.readString(Checkout.root().resolve("docs/guides/mlog-test.md"));
         assertThat(Pattern.compile("```java\n(@MlogTest[^`]*)").matcher(page).results())
                 .isNotEmpty()
                 .allSatisfy(shown -> assertThat(examples).contains(shown.group(1)));
+    }
+
+    /** The values of an annotation have a syntax, which only a run of the example checks. */
+    @Test
+    void theExamplesStillHaveTheReleasedAnnotations() throws Exception {
+        ReleasedInterface released = new ReleasedInterface("Fragments.java");
+        String examples = examples().replaceAll("\\s+", " ");
+        String section = released.text().substring(released.text().indexOf("// ExampleTest"));
+        List<String> annotations =
+                Pattern.compile("@MlogTest.*?(?= class )")
+                        .matcher(section.replaceAll("\\s+", " "))
+                        .results()
+                        .map(MatchResult::group)
+                        .toList();
+
+        assertThat(annotations).isNotEmpty();
+        released.assertNoBreaks(
+                annotations.stream().filter(each -> !examples.contains(each)).toList());
+    }
+
+    private static String examples() throws IOException {
+        StringBuilder examples = new StringBuilder();
+        for (Path source : sources(Checkout.root().resolve("examples"))) {
+            examples.append(Files.readString(source));
+        }
+        return examples.toString();
     }
 
     private static List<Path> sources(Path folder) throws IOException {

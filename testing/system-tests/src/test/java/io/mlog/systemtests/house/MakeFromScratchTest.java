@@ -155,17 +155,6 @@ class MakeFromScratchTest {
     @Test
     @Order(8)
     @Timeout(2_500)
-    void apiRecordsWhatIsNewAndKeepsTheRest() throws Exception {
-        Path recorded = copy.root().resolve("testing/system-tests/src/test/resources/java-api.txt");
-        String all = Files.readString(recorded);
-        Files.writeString(recorded, all.substring(all.indexOf('\n') + 1));
-        make("api");
-        assertThat(Files.readAllLines(recorded)).containsAll(all.lines().toList()).isSorted();
-    }
-
-    @Test
-    @Order(8)
-    @Timeout(2_500)
     void docsWritesEveryGeneratedSection() throws Exception {
         Map<Path, String> pages = new HashMap<>();
         for (Path page : Folders.files(copy.root().resolve("docs/reference"))) {

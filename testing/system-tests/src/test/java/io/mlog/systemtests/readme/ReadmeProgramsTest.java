@@ -1,13 +1,17 @@
 package io.mlog.systemtests.readme;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.ManualPage;
+import io.mlog.scale.ReleasedInterface;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.TestBroker;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,16 +21,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compiles and runs the programs of docs/guides/java-client.md as a reader would: each as a file of
- * its own, on Java 17, with only the jars of the client.
+ * its own, on Java 17, with only the jars of the client. Also compiles the other Java code of the
+ * released manual.
  */
 final class ReadmeProgramsTest {
     private static final Duration LIMIT = Duration.ofSeconds(50);
+    private static final ReleasedInterface PROGRAMS = new ReleasedInterface("java-client.md");
     private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     private static final Pattern CLIENT_JAR =
@@ -35,10 +44,17 @@ final class ReadmeProgramsTest {
 
     @TempDir Path dir;
 
-    @Test
+    /** The released programs run separately only if the page has changed them. */
+    static Stream<List<String>> versions() {
+        return Stream.of(PROGRAMS.text(), ManualPage.at("guides/java-client.md").text())
+                .map(ReadmeProgramsTest::programs)
+                .distinct();
+    }
+
+    @ParameterizedTest(name = "version {index}")
+    @MethodSource("versions")
     @Timeout(180)
-    void programsCompileAndDoWhatTheySayOnJava17() throws Exception {
-        List<String> programs = programs("docs/guides/java-client.md", "## Example programs");
+    void programsCompileAndDoWhatTheySayOnJava17(List<String> programs) throws Exception {
         assertThat(programs).hasSize(3);
         try (TestBroker broker = TestBroker.in(dir.resolve("data"))) {
             broker.start();
@@ -51,11 +67,23 @@ final class ReadmeProgramsTest {
         }
     }
 
-    /** The programs below that heading, up to the next one. */
-    private static List<String> programs(String file, String heading) throws IOException {
-        String page = Files.readString(Checkout.root().resolve(file));
-        int begin = page.indexOf(heading + "\n");
-        String section = page.substring(begin, page.indexOf("\n## ", begin));
+    @Test
+    void theReleasedFragmentsCompileWithThePublishedLibraries() throws IOException {
+        ReleasedInterface fragments = new ReleasedInterface("Fragments.java");
+        Path source = Files.writeString(dir.resolve(fragments.name()), fragments.text());
+        Path mlogTest = Checkout.root().resolve("api/mlog-test/target/classes");
+        String classPath = clientJars() + File.pathSeparator + mlogTest;
+        var errors = new ByteArrayOutputStream();
+
+        int exit =
+                ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, errors, "-proc:none", "-cp", classPath, source.toString());
+
+        assertThat(exit).withFailMessage(() -> fragments.failure(errors.toString(UTF_8))).isZero();
+    }
+
+    private static List<String> programs(String page) {
+        String section = page.substring(page.indexOf("## Example programs\n")).split("\n## ", 2)[0];
         return JAVA_BLOCK.matcher(section).results().map(block -> block.group(1)).toList();
     }
 
@@ -83,7 +111,10 @@ final class ReadmeProgramsTest {
                                 "-cp",
                                 clientJars(),
                                 file.toString()));
-        assertThat(ran.exit()).as(ran.toString()).isZero();
+        String problem = ran.toString();
+        assertThat(ran.exit())
+                .as(PROGRAMS.text().contains(program) ? PROGRAMS.failure(problem) : problem)
+                .isZero();
         return ran.out();
     }
 }
