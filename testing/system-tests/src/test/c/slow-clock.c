@@ -1,6 +1,6 @@
 /*
  * Preloaded into a process, makes its wall clock 8 days slow while the file $SLOW_CLOCK exists, and
- * 30 days fast while the file $FAST_CLOCK exists.
+ * 30 days fast while the file $FAST_CLOCK exists. $CLOCK_OFFSET_SECONDS is always added.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -32,6 +32,10 @@ int clock_gettime(clockid_t clock, struct timespec *now) {
         }
         if (exists("FAST_CLOCK")) {
             now->tv_sec += 30 * 24 * 3600;
+        }
+        const char *offset = getenv("CLOCK_OFFSET_SECONDS");
+        if (offset != NULL) {
+            now->tv_sec += atoll(offset);
         }
         errno = saved;
     }
