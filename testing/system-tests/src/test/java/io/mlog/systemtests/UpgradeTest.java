@@ -53,6 +53,7 @@ class UpgradeTest {
     private static final String PREVIOUS_RELEASE = "9c83c092e";
 
     private static final int PREVIOUS_METADATA_VERSION = 12;
+    private static final int CRASHING_NODE = 2;
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int PER_SECOND = Scale.of(20, 500);
 
@@ -99,7 +100,7 @@ class UpgradeTest {
 
                 for (int node = 3; node >= 1; node--) {
                     changes.awaitMore(LIMIT, CHANGES_BETWEEN);
-                    rollBack(cluster, node, released, /* crash= */ node == 2);
+                    rollBack(cluster, node, released);
                     applications.useEveryBroker();
                 }
                 finish(cluster, kafka, mlog);
@@ -156,19 +157,22 @@ class UpgradeTest {
         BrokerProcess broker = safeToStop(cluster.node(node));
         assertThat(broker.stop()).isZero();
         broker.ownProgram();
+        if (node != CRASHING_NODE) {
+            broker.inJvm();
+        }
         broker.start("--max-metadata-version=" + PREVIOUS_METADATA_VERSION);
         cluster.awaitConverged();
     }
 
-    private static void rollBack(ClusterProcesses cluster, int node, Path released, boolean crash)
+    private static void rollBack(ClusterProcesses cluster, int node, Path released)
             throws Exception {
         BrokerProcess broker = safeToStop(cluster.node(node));
-        if (crash) {
+        if (node == CRASHING_NODE) {
             broker.kill9();
         } else {
             assertThat(broker.stop()).isZero();
         }
-        broker.program(released).start();
+        broker.asProcess().program(released).start();
         cluster.awaitConverged();
     }
 
