@@ -8,6 +8,8 @@ enum Feature {
     /** Users, ACLs and quotas. */
     ACCESS("0.2.0-preview"),
     JOURNAL("0.2.0"),
+    /** Followers store the log start offset before DeleteRecords is acknowledged. */
+    REPLICATED_LOG_START("0.2.0"),
     SCHEMAS("0.2.0"),
     SHARE_GROUPS("0.2.0"),
     REMOTE_STORE("0.2.0"),

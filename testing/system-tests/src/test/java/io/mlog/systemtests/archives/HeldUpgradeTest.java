@@ -16,7 +16,8 @@ final class HeldUpgradeTest {
     private static final String[] NEW_FEATURE = {"role", "add", "billing", "--member", "User:ann"};
 
     @Test
-    void theMetadataVersionIsHeldUntilTheUpgradeIsFinished(@TempDir Path directory) throws Exception {
+    void theMetadataVersionIsHeldUntilTheUpgradeIsFinished(@TempDir Path directory)
+            throws Exception {
         ARCHIVE.unpack(directory);
         try (TestCluster cluster = TestCluster.in(directory, 1);
                 Clients clients = new Clients(cluster.addresses())) {

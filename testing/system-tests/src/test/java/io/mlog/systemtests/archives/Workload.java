@@ -82,6 +82,13 @@ final class Workload implements AutoCloseable {
         create("receipts", 1);
         lastWrites("first");
         orders();
+        if (archive.scenario() == Scenario.CLUSTER && !archive.has(Feature.REPLICATED_LOG_START)) {
+            // These followers learn the log start offset with the next record, and store it at a
+            // clean
+            // stop. Without it, the contents would depend on which replica is elected.
+            deleteFirstOrders();
+            note(plain.write("orders", 0, 1, "after the deletion"));
+        }
         receipts();
         compaction();
         commitAsMember("classic", 11);
@@ -117,7 +124,7 @@ final class Workload implements AutoCloseable {
         acknowledged.add("configs events [max.message.bytes=50000]");
         orders();
         receipts();
-        admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(3))).all().get();
+        deleteFirstOrders();
         acknowledged.removeIf(line -> line.matches("record orders-0 [012] .*"));
         acknowledged.add("log start orders-0 3");
         commitAsMember("consumer", 22);
@@ -156,6 +163,10 @@ final class Workload implements AutoCloseable {
         commit("billing", new TopicPartition("events", 0), offset);
         acknowledged.removeIf(line -> line.startsWith("offset billing events-0"));
         acknowledged.add("offset billing events-0 %d \"\"".formatted(offset));
+    }
+
+    private void deleteFirstOrders() throws Exception {
+        admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(3))).all().get();
     }
 
     private void orders() throws Exception {
