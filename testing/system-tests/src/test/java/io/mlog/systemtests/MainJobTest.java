@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SharedBroker;
 import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
@@ -20,8 +21,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,20 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class MainJobTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final String TOPIC = "lines";
+    private static TestBroker broker;
 
+    private final String topic = "lines-" + UUID.randomUUID();
     @TempDir Path folder;
-    private TestBroker broker;
 
-    @BeforeEach
-    void startBroker() throws Exception {
-        broker = TestBroker.in(folder.resolve("data"));
-        broker.start();
-    }
-
-    @AfterEach
-    void endBroker() {
-        broker.close();
+    @BeforeAll
+    static void useSharedBroker() throws Exception {
+        broker = SharedBroker.get();
     }
 
     @Test
@@ -76,7 +71,7 @@ class MainJobTest {
     void whoTypesIsToldWhereEachLineWentAndAPipeIsNot() throws Exception {
         Tools.requireOrSkip("script");
         Launch producer =
-                Launch.bin("producer", "connect", "--addrs", broker.address(), "--topic", TOPIC);
+                Launch.bin("producer", "connect", "--addrs", broker.address(), "--topic", topic);
         Launch typing =
                 Launch.of("script", "-qec", String.join(" ", producer.command()), "/dev/null");
         try (Child terminal = Child.start(typing)) {
@@ -157,8 +152,10 @@ class MainJobTest {
                         JsonRpc.call(
                                 broker.rpcPort(),
                                 "{\"id\":1,\"type\":\"FetchOffset\",\"topic\":\""
-                                        + TOPIC
-                                        + "\",\"consumerId\":\"stopped\"}"),
+                                        + topic
+                                        + "\",\"consumerId\":\"stopped-"
+                                        + topic
+                                        + "\"}"),
                         "offset")
                 .orElse(-1);
     }
@@ -174,7 +171,7 @@ class MainJobTest {
                 "--addrs",
                 broker.address(),
                 "--topic",
-                TOPIC,
+                topic,
                 "--acks",
                 "all");
     }
@@ -186,9 +183,9 @@ class MainJobTest {
                 "--addrs",
                 broker.address(),
                 "--topic",
-                TOPIC,
+                topic,
                 "--id",
-                id,
+                id + "-" + topic,
                 "--max",
                 Integer.toString(most));
     }
