@@ -51,7 +51,7 @@ class ArchivesTest {
 
     @ParameterizedTest
     @MethodSource("backups")
-    void theBackupOfAReleaseRestoresANewCluster(Archive archive) throws Exception {
+    void theBackupOfAReleaseRestoresAnEmptyCluster(Archive archive) throws Exception {
         archive.unpack(directory);
         List<String> expected = OpenedArchive.expectedContents(archive);
         try (TestBroker broker = TestBroker.in(directory.resolve("new"));

@@ -21,7 +21,7 @@ import java.util.Map;
  * journal.
  *
  * <p>A kill alone leaves nearly all appends in the segments. So the last appends, which only the
- * journal has made durable, are then truncated from their segments, as a power cut would do.
+ * journal has made durable, are then truncated from their segments, as a power loss would do.
  */
 final class Crash {
     private static final int ATTEMPTS = 10;
@@ -38,7 +38,7 @@ final class Crash {
 
     void after(Workload workload) throws Exception {
         if (archive.has(Feature.JOURNAL)) {
-            cutPower(workload);
+            losePower(workload);
         } else {
             workload.lastWrites("last");
             cluster.kill9();
@@ -55,7 +55,7 @@ final class Crash {
      * A checkpoint fsyncs the segments, and so does the first append to a new segment. The last
      * writes are therefore repeated until the journal has taken them, and no checkpoint has run.
      */
-    private void cutPower(Workload workload) throws Exception {
+    private void losePower(Workload workload) throws Exception {
         workload.lastWrites("fsynced");
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             String label = "journaled-" + attempt;
