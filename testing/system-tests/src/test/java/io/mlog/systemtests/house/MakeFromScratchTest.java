@@ -42,7 +42,6 @@ class MakeFromScratchTest {
                     "bench",
                     "format",
                     "check",
-                    "api",
                     "docs",
                     "clean");
 
