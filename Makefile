@@ -8,6 +8,9 @@ MVN := mvn -B -ntp
 # A developer's selected context must not redirect any target.
 export MLOG_CONTEXT := none
 ADDRS ?= $(MLOG_ADDRS)
+# Only the command line sets these. A variable of the environment must not narrow a test run.
+AREA :=
+SELECT :=
 CLUSTER_ADDRS ?= 127.0.0.1:9094 127.0.0.1:9097 127.0.0.1:9100
 COMPOSE := docker compose -f infra/compose.yaml
 
@@ -116,8 +119,13 @@ test: build ## run the quick module tests, a short simulation and a smoke test
 test-long: tools ## run the module tests that take long
 	@scripts/run-tests --only $$(grep -rl '@Tag("long")' */*/src/test/java | cut -d/ -f1,2 | sort -u | paste -s -d , -) test -Dgroups=long $(OPTS)
 
-test-system: build ## run the tests with real processes and clients, and a longer simulation
+test-system: build ## run the tests with real processes and clients, and a longer simulation; [AREA=links] [SELECT=ci|rest]
+ifeq ($(AREA)$(SELECT),)
 	@scripts/run-tests test -Psystem $(OPTS)
+else
+	@scripts/select-tests $(SELECT) $(if $(AREA),area $(AREA))
+	@scripts/run-tests $(if $(filter ci,$(SELECT)),,--only testing/system-tests) test -Psystem -Dmlog.systemTests="$$(cat target/selected-tests)" $(OPTS)
+endif
 
 test-one: tools ## run one test class, and build only what it needs; CLASS=NAME [OPTS='MAVEN OPTIONS']
 	@$(call need,CLASS) scripts/test-one '$(CLASS)' $(OPTS)

@@ -134,6 +134,9 @@
       <properties>
         <skipTests>false</skipTests>
         <test.excludedGroups>tools,smoke</test.excludedGroups>
+        <!-- The patterns from scripts/select-tests. Unlike -Dtest, they leave the other modules' tests alone. -->
+        <mlog.systemTests/>
+        <test>${mlog.systemTests}</test>
       </properties>
     </profile>
   </profiles>

@@ -36,7 +36,8 @@ class ReleaseCheckTest {
             END
             chmod +x .ci/*
             grep -A1 '^release-check:' "$ROOT/Makefile" >Makefile
-            echo 'test-system test-slow simulate chaos: ; @.ci/run $(OPTS)$(PART)$(SEEDS)$(DURATION)' >>Makefile
+            echo 'test-system: ; @.ci/run system$(SELECT)$(OPTS)' >>Makefile
+            echo 'test-slow simulate chaos: ; @.ci/run $(PART)$(SEEDS)$(DURATION)' >>Makefile
             for test in api:power/One server:power/Two tools:systemtests/Kill testing:systemtests/Upgrade; do
               file=${test%:*}/module/src/test/java/${test#*:}Test.java
               mkdir -p "${file%/*}"
@@ -67,7 +68,7 @@ class ReleaseCheckTest {
 
         assertThat(String.join(" ", calls()))
                 .isEqualTo(
-                        "ci -Dmlog.processes=true power KillTest KillTest UpgradeTest "
+                        "ci system system-Dmlog.processes=true power KillTest KillTest UpgradeTest "
                                 + "10000 ".repeat(10)
                                 + "1h");
         assertThat(table(resumed))
