@@ -95,7 +95,7 @@ record JsonTranscript(Map<String, String> variables) {
         }
         sample.forEachEntry((name, value) ->
                 missing.addAll(missing(path + "." + name, value, actual.path(name))));
-        return missing;
+        return List.copyOf(missing);
     }
 
     private static List<String> missingInClosest(
