@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  * <tr><td>11</td><td>safeguards against operator mistakes; cluster defaults; a min ISR above the
  * replication factor; cluster links</td></tr>
  * <tr><td>12</td><td>deletions can be undone; protected topics; two fences on Kafka; groups and roles; links with OAuth</td></tr>
+ * <tr><td>13</td><td>safe defaults for replication, backups and share groups</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -35,7 +36,7 @@ import java.util.regex.Pattern;
  */
 public final class MetadataLevel {
     /** The newest level that this build knows; a cluster founded by this build begins with it. */
-    public static final int NEWEST = 12;
+    public static final int NEWEST = 13;
 
     /** From this level on replicas report their logs while a partition has no leader. */
     public static final int LONGEST_LOG_LEADS = 3;
