@@ -15,6 +15,7 @@ import io.mlog.broker.life.UpgradeHold;
 import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.Exposure;
+import io.mlog.config.NodeConfig;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
 import io.mlog.core.metadata.command.CommandResult;
@@ -69,9 +70,14 @@ record BrokerRegistration(
     private static final Retry RETRY = Retry.every(100);
     private static final long LOOK_AROUND_MS = 1000;
 
-    /** The resources that a start needs. */
+    /**
+     * The resources that a start needs.
+     *
+     * @param node the configured values, or those with which the broker rejoins its cluster
+     */
     record Start(
             BrokerConfig config,
+            NodeConfig node,
             DataDirectory directory,
             ClusterServices services,
             BrokerClient client,
@@ -81,7 +87,7 @@ record BrokerRegistration(
             Readiness readiness,
             Consumer<Throwable> fatal) {
         private HostPort advertised(HostPort bound) {
-            return new HostPort(config.node().advertisedHost().orElse(bound.host()), bound.port());
+            return new HostPort(node.advertisedHost().orElse(bound.host()), bound.port());
         }
 
         HostPort rpcAddress() {
@@ -95,7 +101,7 @@ record BrokerRegistration(
 
         private Member self() {
             return new Member(
-                    config.node().nodeId(),
+                    node.nodeId(),
                     directory.brokerEpoch(),
                     directory.identity().map(identity -> identity.clusterId()).orElse(""),
                     directory.directoryId(),
@@ -107,7 +113,7 @@ record BrokerRegistration(
         }
 
         PeerId peer() {
-            return new PeerId(config.node().nodeId(), directory.directoryId());
+            return new PeerId(node.nodeId(), directory.directoryId());
         }
     }
 
@@ -122,9 +128,8 @@ record BrokerRegistration(
         ClusterMembers clusterMembers = closing.begun(new ClusterMembers());
         ClusterMembers.Start gossip =
                 listener ->
-                        start.services()
-                                .startGossip(start.self(), start.config().node().peers(), listener);
-        boolean alone = start.config().node().peers().isEmpty();
+                        start.services().startGossip(start.self(), start.node().peers(), listener);
+        boolean alone = start.node().peers().isEmpty();
         boolean returns = start.directory().identity().isPresent();
         if (!alone) {
             clusterMembers.begin(gossip);
@@ -135,7 +140,7 @@ record BrokerRegistration(
         }
         ClusterDiscovery.Cluster cluster =
                 new ClusterDiscovery(
-                                start.config().node(),
+                                start.node(),
                                 start.directory(),
                                 clusterMembers,
                                 start.readiness(),
@@ -155,7 +160,7 @@ record BrokerRegistration(
             LOG.info("continuing the interrupted bootstrap of cluster {}", cluster.id());
             cluster =
                     new ClusterDiscovery.Cluster(
-                            cluster.id(), true, start.config().node().bootstrapExpect());
+                            cluster.id(), true, start.node().bootstrapExpect());
         }
         QuorumNode quorumNode = quorumNode(start, cluster, returns, clusterMembers);
         if (quorumNode.founds()) {
@@ -163,7 +168,7 @@ record BrokerRegistration(
                 mark.get().set();
             }
             // Before the log is opened: its Raft group is named after the cluster.
-            start.directory().claim(cluster.id(), start.config().node().nodeId());
+            start.directory().claim(cluster.id(), start.node().nodeId());
         }
         ImageRelay images = new ImageRelay();
         OpenMetadata metadata = start.services().openMetadata(quorumNode, images, start.fatal());
@@ -187,7 +192,7 @@ record BrokerRegistration(
         if (mark.isPresent()) {
             mark.get().clear();
         }
-        start.directory().claim(cluster.id(), start.config().node().nodeId());
+        start.directory().claim(cluster.id(), start.node().nodeId());
         if (alone && !returns) {
             clusterMembers.beginLater(gossip);
         }
@@ -225,7 +230,7 @@ record BrokerRegistration(
 
     /** Called before other nodes see this process under the wrong name. */
     private static void refuseAnotherNodesDirectory(Start start) throws IOException {
-        String configured = start.config().node().nodeId();
+        String configured = start.node().nodeId();
         String owner =
                 start.directory().identity().map(DirectoryIdentity::nodeId).orElse(configured);
         if (!owner.equals(configured)) {
@@ -248,8 +253,7 @@ record BrokerRegistration(
             throws IOException {
         // It crashed after claiming the directory and before creating the log. With peers, only the
         // bootstrap mark shows that.
-        boolean foundsAgain =
-                returns && (cluster.founds() || start.config().node().peers().isEmpty());
+        boolean foundsAgain = returns && (cluster.founds() || start.node().peers().isEmpty());
         QuorumNode quorumNode =
                 new QuorumNode(
                         start.directory().root().resolve("raft"),
@@ -280,7 +284,7 @@ record BrokerRegistration(
         // A joining node has no log to catch up with before it is registered.
         if ((quorumNode.founds() || returns)
                 && untilDone(start, metadata, catchUp(metadata), clusterMembers)) {
-            OldCopyCheck.run(log.image(), start.config().node().nodeId(), start.directory());
+            OldCopyCheck.run(log.image(), start.node().nodeId(), start.directory());
             // The registration of the last upgraded broker would otherwise raise the version.
             Optional<MetadataCommand> hold = UpgradeHold.toStore(log.image(), start.config());
             if (hold.isPresent()) {
@@ -354,7 +358,7 @@ record BrokerRegistration(
     /** A registration with an unknown outcome may have been applied all the same. */
     private static Optional<BrokerImage> registeredSelf(Start start, MetadataLog log) {
         return log.image()
-                .broker(start.config().node().nodeId())
+                .broker(start.node().nodeId())
                 .filter(broker -> broker.bootEpoch() == start.directory().brokerEpoch())
                 .filter(broker -> broker.directoryId().equals(start.directory().directoryId()));
     }
@@ -414,7 +418,7 @@ record BrokerRegistration(
         if (returning.isEmpty()) {
             return;
         }
-        String nodeId = start.config().node().nodeId();
+        String nodeId = start.node().nodeId();
         String clusterId = returning.get().clusterId();
         Optional<String> told =
                 new RemovalCheck(nodeId, clusterId, clusterMembers, start.client()).toldBy();
@@ -432,13 +436,13 @@ record BrokerRegistration(
 
     private static MetadataCommand registration(Start start) {
         return new MetadataCommand.RegisterBroker(
-                start.config().node().nodeId(),
+                start.node().nodeId(),
                 start.directory().directoryId(),
                 start.directory().brokerEpoch(),
                 start.config().network().advertisedClientAddress().orElse(null),
                 start.rpcAddress(),
                 start.raftAddress(),
-                start.config().node().rack().orElse(null),
+                start.node().rack().orElse(null),
                 RegisteredBudgets.appendTo(
                         AdvertisedAddresses.appendTo(
                                 Version.VERSION, start.ports().registeredGossipPort()),

@@ -81,6 +81,7 @@ public final class BrokerServer implements AutoCloseable {
     private final BrokerPorts ports;
     private final HttpSite site;
     private final Optional<OnFirstUse<Frontends>> frontends;
+    private volatile boolean rejoining;
 
     /**
      * What the program around a broker gives it.
@@ -330,7 +331,8 @@ public final class BrokerServer implements AutoCloseable {
                                         memory,
                                         workers,
                                         host.fatal(),
-                                        this::leave)));
+                                        this::leave,
+                                        this::rejoin)));
         running.set(broker);
         JsonRpc json = broker.json(requests, diagnostics);
         metrics.add(json);
@@ -350,6 +352,11 @@ public final class BrokerServer implements AutoCloseable {
     /** Stops this broker cleanly, on its own thread; {@link #awaitTermination} then returns. */
     private void leave() {
         Thread.ofPlatform().name("mlog-leave").start(this::close);
+    }
+
+    private void rejoin() {
+        rejoining = true;
+        leave();
     }
 
     private Frontends.Context frontendContext() {
@@ -440,9 +447,16 @@ public final class BrokerServer implements AutoCloseable {
         listener.drop();
     }
 
-    /** Waits until {@link #close} is done. */
-    public void awaitTermination() throws InterruptedException {
+    /**
+     * Waits until {@link #close} is done.
+     *
+     * @throws RejoinException if the broker must be started again
+     */
+    public void awaitTermination() throws InterruptedException, RejoinException {
         closed.await();
+        if (rejoining) {
+            throw new RejoinException();
+        }
     }
 
     /**

@@ -92,6 +92,7 @@ import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.services.security.SecurityReport;
 import io.mlog.services.topics.KeptFiles;
 import io.mlog.storage.DataDirectory;
+import io.mlog.storage.Rejoin;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
 import io.mlog.tiering.feature.BrokerTiering;
@@ -167,6 +168,7 @@ final class BrokerStart {
      *     brokers have taken over this broker's leaderships, while it can still answer
      * @param fatal called with an error after which the broker cannot continue
      * @param whenLeft called once when this node was removed from the cluster
+     * @param whenRejoining called once when the broker must restart to join its real cluster
      */
     record Surroundings(
             LiveConfig live,
@@ -184,7 +186,8 @@ final class BrokerStart {
             MemoryBudget memory,
             Workers workers,
             Consumer<Throwable> fatal,
-            Runnable whenLeft) {}
+            Runnable whenLeft,
+            Runnable whenRejoining) {}
 
     /** This broker as a member of the cluster. */
     private record Member(BrokerRegistration registration, ClusterParticipation participation) {}
@@ -223,6 +226,7 @@ final class BrokerStart {
     }
 
     private RunningBroker run() throws IOException, InterruptedException {
+        Optional<Rejoin> rejoin = Rejoin.prepare(given.files(), storage.dataDir(), random);
         DataDirectory directory =
                 closing.begun(
                         DataDirectory.open(
@@ -250,7 +254,9 @@ final class BrokerStart {
                                 OnFailure.STOP_BROKER));
         directory.readAhead(recovery);
         QuorumRecovery.finishInterrupted(directory.root().resolve("raft"));
-        Member member = join(directory);
+        // After a crash, the abandoned cluster is recovered once more, which empties its journal.
+        boolean abandoned = rejoin.filter(it -> it.isAbandoned(directory)).isPresent();
+        Member member = join(directory, rejoin.filter(_ -> !abandoned));
         ExecutorService scans =
                 workers.bounded("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS, OnFailure.LOG);
         ExecutorService previews =
@@ -275,6 +281,9 @@ final class BrokerStart {
         RetentionHolds holds = new RetentionHolds(broker);
         Reconciler reconciler = recover(broker, member, features, recovery);
         recovered.complete(reconciler);
+        if (abandoned) {
+            throw new RejoinException();
+        }
         afterRecovery(features, broker, member, reconciler, holds);
 
         // The stop runs these steps from the last to the first.
@@ -295,6 +304,8 @@ final class BrokerStart {
                         member.registration(), reconciler, previews, producerIds, reserve);
         metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
         afterServices(features, broker, services);
+        features.service(SecondCluster.class)
+                .awaitOwnCluster(given.readiness(), given.whenRejoining());
         return new RunningBroker(
                 closing,
                 config.network(),
@@ -314,6 +325,13 @@ final class BrokerStart {
     private void beforeRecovery(
             Features features, FeatureContext broker, Member member, ProducerIds producerIds)
             throws IOException {
+        var second =
+                features.add(
+                        new SecondCluster(
+                                broker,
+                                member.registration().founded(),
+                                member.registration().clusterMembers()::otherCluster));
+        given.cluster().reportOtherQuorums(second::called);
         StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
         features.add(broker.clock());
         // The first readings should arrive before this broker leads and dates records.
@@ -391,11 +409,14 @@ final class BrokerStart {
         return cache;
     }
 
-    private Member join(DataDirectory directory) throws IOException, InterruptedException {
+    private Member join(DataDirectory directory, Optional<Rejoin> rejoin)
+            throws IOException, InterruptedException {
         BrokerRegistration registration =
                 BrokerRegistration.of(
                         new BrokerRegistration.Start(
                                 config,
+                                rejoin.map(it -> config.node().joining(it.peer()))
+                                        .orElse(config.node()),
                                 directory,
                                 given.cluster(),
                                 client,
@@ -405,6 +426,9 @@ final class BrokerStart {
                                 given.readiness(),
                                 fatal),
                         closing);
+        if (rejoin.isPresent()) {
+            Rejoin.finish(directory);
+        }
         MetadataLog log = registration.log();
         if (log.image().defaults().sinceBootstrap()) {
             live.applyNewVariables();

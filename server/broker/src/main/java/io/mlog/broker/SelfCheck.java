@@ -97,9 +97,21 @@ final class SelfCheck implements Feature {
         return new Health(serves && !split, problems);
     }
 
-    /** Whether this broker is alone in its cluster while holders of its key are in another. */
+    /**
+     * Whether this broker is alone in its cluster while another cluster lists it, or has its key.
+     */
     private boolean otherCluster(List<Problem> problems) {
         Optional<OtherCluster> other = otherCluster.get();
+        if (records.isFenced(Cause.SECOND_CLUSTER)) {
+            problems.add(
+                    new Problem(
+                            Kind.OTHER_CLUSTER,
+                            "writes are rejected because another cluster lists this broker's node ID and address; if this broker lost its disk, stop it, move its data directory away and start it with %s; otherwise decommission its node ID in the other cluster"
+                                    .formatted(
+                                            other.map(it -> "peer=" + it.sender())
+                                                    .orElse("a broker of that cluster in peer"))));
+            return true;
+        }
         if (other.isEmpty()) {
             return false;
         }

@@ -4,6 +4,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.Plural;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The identity and the addresses of this node.
@@ -50,6 +51,21 @@ public record NodeConfig(
                                     Plural.of(named, "distinct address", "distinct addresses"),
                                     bootstrapExpect));
         }
+    }
+
+    /** The same for a node that must join the cluster of {@code peer}, and never bootstraps. */
+    public NodeConfig joining(HostPort peer) {
+        return new NodeConfig(
+                nodeId,
+                gossipAddress,
+                raftAddress,
+                advertisedHost,
+                Stream.concat(peers.stream(), Stream.of(peer)).distinct().toList(),
+                rack,
+                clusterKeys,
+                sealingOptional,
+                false,
+                0);
     }
 
     static NodeConfig from(SettingValues values) {

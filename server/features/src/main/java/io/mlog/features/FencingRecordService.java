@@ -52,7 +52,9 @@ public final class FencingRecordService implements RecordService {
         /** The broker uploads its last records before it stops. */
         STOP,
         /** The cluster is being restored from a backup. */
-        RESTORE
+        RESTORE,
+        /** This broker is alone, and another cluster lists its node ID and address. */
+        SECOND_CLUSTER
     }
 
     /** The partitions that other brokers may lead, and why writes to them are rejected here. */

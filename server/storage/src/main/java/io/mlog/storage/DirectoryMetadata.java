@@ -187,6 +187,11 @@ public final class DirectoryMetadata {
                         e);
             }
         }
+        return newIdentity(random);
+    }
+
+    /** Gives the directory a new ID, and no owner. */
+    Identity newIdentity(RandomGenerator random) throws IOException {
         byte[] id = new byte[16];
         random.nextBytes(id);
         String directoryId = Base64.getUrlEncoder().withoutPadding().encodeToString(id);

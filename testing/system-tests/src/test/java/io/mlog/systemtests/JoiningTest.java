@@ -100,17 +100,15 @@ class JoiningTest {
     }
 
     @Test
-    void aLoneNodeThatHearsOfAnotherClusterWithItsKeyStopsBeingReady() throws Exception {
+    void theEmptiedOnlyVoterWaitsForItsClusterInsteadOfServingASecondOne() throws Exception {
         first.asProcess().kill9();
         Folders.delete(first.dataDir());
         try (Child _ = Child.start(first.launch())) {
             Await.until(
                     LIMIT,
-                    "the warning",
-                    () -> first.http("/ready").body().contains("belongs to cluster"));
+                    "the wait for the cluster of node-2",
+                    () -> first.http("/ready").body().contains("waiting for the cluster metadata"));
             assertThat(first.http("/ready").statusCode()).isEqualTo(503);
-            assertThat(JsonRpc.call(first.rpcPort(), "{\"id\":1,\"type\":\"ListFindings\"}"))
-                    .contains("OTHER_CLUSTER");
         }
     }
 

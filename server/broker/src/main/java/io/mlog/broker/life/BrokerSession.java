@@ -152,6 +152,10 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     private void judgeSilence(long silentMs) {
+        if (silentMs >= 2 * LOOK_MS) {
+            // Voters would call an election. Observers send nothing else.
+            quorum.callController();
+        }
         boolean lost;
         synchronized (this) {
             lost = !cutOff && silentMs >= sessionMs;

@@ -2,6 +2,7 @@ package io.mlog.broker.life;
 
 import io.mlog.broker.net.GossipPort;
 import io.mlog.cluster.raft.files.BootstrapMark;
+import io.mlog.cluster.raft.rpc.OtherQuorum;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
@@ -34,6 +35,11 @@ public interface ClusterServices extends AutoCloseable {
 
     /** Address on which Raft listens, with the port that was bound. */
     HostPort raftAddress();
+
+    /**
+     * Reports the requests of other clusters for this node's ID; there are none without a network.
+     */
+    default void reportOtherQuorums(Consumer<OtherQuorum> listener) {}
 
     /**
      * Starts gossip.

@@ -13,6 +13,7 @@ import io.mlog.cluster.raft.RatisMetadataLog;
 import io.mlog.cluster.raft.ReopeningMetadataLog;
 import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.cluster.raft.files.RecordedPeer;
+import io.mlog.cluster.raft.rpc.OtherQuorum;
 import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.config.NodeConfig;
 import io.mlog.config.Secret;
@@ -73,6 +74,11 @@ public final class NetworkClusterServices implements ClusterServices {
     @Override
     public HostPort raftAddress() {
         return raft.address();
+    }
+
+    @Override
+    public void reportOtherQuorums(Consumer<OtherQuorum> listener) {
+        raft.reportOtherQuorums(listener);
     }
 
     @Override

@@ -103,6 +103,21 @@ final class LeaderLocator {
         }
     }
 
+    /** Queries the known leader in the background, unless a query is already running. */
+    void callLeader() {
+        if (find() instanceof Found.There there && querying.compareAndSet(false, true)) {
+            Thread.ofVirtual()
+                    .name("raft-call-leader")
+                    .start(() -> {
+                        try {
+                            query(there.peer());
+                        } finally {
+                            querying.set(false);
+                        }
+                    });
+        }
+    }
+
     private void queryPeers() {
         try {
             for (PeerId peer : lines.known().keySet()) {

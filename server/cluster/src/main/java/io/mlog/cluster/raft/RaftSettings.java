@@ -1,11 +1,10 @@
 package io.mlog.cluster.raft;
 
 import io.mlog.cluster.net.Sealing;
+import io.mlog.cluster.raft.rpc.RaftIds;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
@@ -65,8 +64,7 @@ public record RaftSettings(
 
     /** The Raft group: a directory of its name holds the log. */
     RaftGroupId group() {
-        return RaftGroupId.valueOf(
-                UUID.nameUUIDFromBytes(("mlog " + clusterId).getBytes(StandardCharsets.UTF_8)));
+        return RaftGroupId.valueOf(RaftIds.groupOf(clusterId));
     }
 
     /** Where Ratis keeps the group. */

@@ -86,6 +86,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     private final AppliedIndex applied = new AppliedIndex();
     private final Proposals proposals;
     private final QuorumCheck contact;
+    private final LeaderLocator leaders;
     private final CommandSubmitter commands;
     private final ReadBarriers barriers;
     private final LeaderRpcService rpcService;
@@ -160,7 +161,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                                 RatisProperties.VOTE_TIMEOUT_MS),
                         new MetadataStateMachine(machine, quorumFiles));
         QuorumClient client = new QuorumClient(group, lines);
-        LeaderLocator leaders = new LeaderLocator(settings.self(), server, client, lines);
+        leaders = new LeaderLocator(settings.self(), server, client, lines);
         proposals = new Proposals(server, settings.maxPending());
         contact = new QuorumCheck(server, followers);
         commands =
@@ -339,6 +340,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     @Override
     public long silentMs() {
         return contact.silentMs();
+    }
+
+    @Override
+    public void callController() {
+        leaders.callLeader();
     }
 
     /**

@@ -227,6 +227,11 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     }
 
     @Override
+    public void callController() {
+        current.callController();
+    }
+
+    @Override
     public void close() {
         MetadataLogInstance last;
         synchronized (this) {

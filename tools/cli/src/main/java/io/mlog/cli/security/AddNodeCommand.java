@@ -109,7 +109,6 @@ final class AddNodeCommand implements Callable<Integer> {
         out.println(
                 "These files now list the new broker as a peer. Copy each to its broker; no restart is needed:");
         configs.forEach(config -> out.println("  " + config));
-        out.println("A broker without peers bootstraps a second cluster if it loses its disk.");
         inherited.report().forEach(out::println);
         if (!clients.isEmpty()) {
             out.println(

@@ -1,6 +1,7 @@
 package io.mlog.cli.server;
 
 import io.mlog.broker.BrokerServer;
+import io.mlog.broker.RejoinException;
 import io.mlog.broker.Version;
 import io.mlog.cli.image.KafkaTranslation;
 import io.mlog.cli.terminal.AddressFile;
@@ -42,6 +43,9 @@ public final class ServerCommand implements Callable<Integer> {
      * takes longer.
      */
     private static final Duration LONGEST_STOP = Duration.ofSeconds(30);
+
+    /** A broker that rejoins its cluster needs a second restart if its stop was not clean. */
+    private static final int MAX_RESTARTS = 2;
 
     /** The arguments of the process after the name of the command. */
     @Unmatched private List<String> words = new ArrayList<>();
@@ -119,25 +123,17 @@ public final class ServerCommand implements Callable<Integer> {
             return 1;
         }
         AddressFile.write(config).ifPresent(log::warn);
-        try (BrokerServer broker = start(read, memory, recent);
-                ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
-            if (memory.isTight()) {
-                broker.buffers().beforeLargeUse(() -> NativeHeap.trim());
+        try {
+            for (int restarts = 0; ; restarts++) {
+                try {
+                    serveOnce(read, memory, recent, life, log);
+                    return 0;
+                } catch (RejoinException e) {
+                    if (restarts == MAX_RESTARTS) {
+                        throw e;
+                    }
+                }
             }
-            broker.onConfig(now -> LogSetup.change(now.logLevel()));
-            System.out.print(
-                    StartScreen.text(
-                            Version.VERSION,
-                            config,
-                            broker.clusterId(),
-                            broker.clientAddress(),
-                            broker.listeners(),
-                            ProcessAge.now(),
-                            new Contexts(System.getenv()).hasSelection()));
-            System.out.flush();
-            life.live(broker);
-            log.info("stopped");
-            return 0;
         } catch (ConfigRefusedException e) {
             System.err.println("mlog server: " + e.getMessage());
             return 2;
@@ -150,6 +146,34 @@ public final class ServerCommand implements Callable<Integer> {
                 e.printStackTrace();
             }
             return 1;
+        }
+    }
+
+    private static void serveOnce(
+            KafkaTranslation.Result read,
+            ProcessMemory memory,
+            RecentLog recent,
+            Life life,
+            Logger log)
+            throws Exception {
+        try (BrokerServer broker = start(read, memory, recent);
+                ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
+            if (memory.isTight()) {
+                broker.buffers().beforeLargeUse(() -> NativeHeap.trim());
+            }
+            broker.onConfig(now -> LogSetup.change(now.logLevel()));
+            System.out.print(
+                    StartScreen.text(
+                            Version.VERSION,
+                            read.config(),
+                            broker.clusterId(),
+                            broker.clientAddress(),
+                            broker.listeners(),
+                            ProcessAge.now(),
+                            new Contexts(System.getenv()).hasSelection()));
+            System.out.flush();
+            life.live(broker);
+            log.info("stopped");
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
@@ -63,11 +64,12 @@ final class QuorumCodec {
             out.writeUTF(peer.toString());
         }
 
-        /** Fails unless the request is meant for this node. */
-        void check(DataInputStream in) throws IOException {
+        /** Fails unless the request is meant for this node, after reporting its real receiver. */
+        void check(DataInputStream in, BiConsumer<UUID, String> misdirected) throws IOException {
             UUID wantedGroup = takeUuid(in);
             String wanted = in.readUTF();
             if (!wantedGroup.equals(group) || !wanted.equals(peer.toString())) {
+                misdirected.accept(wantedGroup, wanted);
                 throw new IOException(
                         "this is node %s%s and not %s"
                                 .formatted(

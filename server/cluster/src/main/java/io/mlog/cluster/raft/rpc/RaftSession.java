@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -14,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -103,7 +105,7 @@ final class RaftSession {
 
     private ByteString answerOurs(RaftCall call, ByteString request) throws IOException {
         DataInputStream in = new DataInputStream(request.newInput());
-        wiring.receiver().check(in);
+        wiring.receiver().check(in, this::misdirected);
         QuorumReply reply =
                 switch (call) {
                     case SUBMIT, SUBMIT_AGAIN ->
@@ -124,6 +126,9 @@ final class RaftSession {
     private void checkPeers(RaftRpcRequestProto request) throws IOException {
         RaftPeerId receiver = RaftPeerId.valueOf(request.getReplyId());
         if (!receiver.equals(self)) {
+            misdirected(
+                    RaftGroupId.valueOf(request.getRaftGroupId().getId()).getUuid(),
+                    receiver.toString());
             throw new IOException("this is node %s and not %s".formatted(self, receiver));
         }
         if (!wiring.lostVoters().isEmpty()) {
@@ -133,6 +138,14 @@ final class RaftSession {
                         "the cluster was recovered without %s: stop that broker and wipe its data directory"
                                 .formatted(sender));
             }
+        }
+    }
+
+    /** Takes the group and the peer ID for which a rejected request was meant. */
+    private void misdirected(UUID group, String receiver) {
+        if (!group.equals(wiring.group())
+                && PeerId.parse(receiver).nodeId().equals(wiring.self().nodeId())) {
+            wiring.port().calledBy(new OtherQuorum(group));
         }
     }
 

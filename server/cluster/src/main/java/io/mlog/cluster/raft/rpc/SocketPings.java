@@ -88,7 +88,7 @@ public final class SocketPings implements Pings {
     /** Serves the call PING; blocks until the result is known. */
     ByteString witness(ByteString request) throws IOException {
         DataInputStream in = new DataInputStream(request.newInput());
-        new QuorumCodec.Receiver(group, self).check(in);
+        new QuorumCodec.Receiver(group, self).check(in, (_, _) -> {});
         PeerId suspect = PeerId.parse(in.readUTF());
         return ByteString.copyFromUtf8(
                 result(self, suspect, Math.min(in.readLong(), MAX_TIMEOUT_MS)).name());

@@ -64,6 +64,12 @@ public interface MetadataQuorum {
     long silentMs();
 
     /**
+     * Sends a request to the last known controller, and ignores the result. If that broker has lost
+     * its disk, the request shows it that it belongs to this cluster. Does not block.
+     */
+    default void callController() {}
+
+    /**
      * The node IDs of the voters that are known to have lost acknowledged entries, and do not vote
      * until they have caught up. Other nodes are listed only while this node knows no leader.
      */
