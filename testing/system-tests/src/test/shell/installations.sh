@@ -140,7 +140,7 @@ cluster() { # three servers, upgraded one after the other under load
     serves log$n 127.0.0.1:9094
   done
   wait_for 60 "three brokers in service" three_in_service
-  follow log1 "$growing" "Replicate the existing topics"
+  follow log1 "$growing" "Wait for the replicas"
   write $brokers 3
   for n in 1 2 3; do
     download log$n "$new"/*.deb

@@ -70,6 +70,7 @@ public final class ListResources {
     /**
      * A resource. Only a topic has more than a name and configs.
      *
+     * @param automaticReplicas whether the replication factor follows the cluster's size
      * @param unknownConfigs whether configs that mlog does not know were omitted; they may hold
      *     secrets
      * @param linked whether the topic belongs to a cluster link
@@ -80,6 +81,7 @@ public final class ListResources {
             Map<String, String> configs,
             @OmitDefault int partitions,
             @OmitDefault int replicas,
+            @OmitDefault boolean automaticReplicas,
             @OmitDefault boolean unknownConfigs,
             @OmitDefault boolean internal,
             @OmitDefault boolean linked,

@@ -29,7 +29,7 @@ public final class ClusterDefaultSettings {
                             1,
                             MetadataLimits.REPLICAS_OF_PARTITION,
                             "",
-                            "Default replication factor for a new topic. Fewer replicas are used while the cluster has fewer brokers."),
+                            "Replication factor of topics that name none. With fewer brokers, such topics have fewer replicas until the cluster grows. Raising the value adds replicas to them, and lowering it removes none."),
                     SHARED);
 
     public static final Setting<Boolean> DELETE_TOPIC_ENABLE =

@@ -1,7 +1,10 @@
 package io.mlog.inspection;
 
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.FindingCause;
 import io.mlog.model.HostPort;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Finds mistakes in the addresses of brokers and the replication factors of topics. */
 final class LayoutFindings {
@@ -29,7 +33,7 @@ final class LayoutFindings {
         sharedAddresses(image, report);
         if (image.brokers().values().stream().filter(each -> !each.leaving()).count()
                 >= ADVISED_REPLICAS) {
-            singleReplicas(image, caller, report);
+            fewReplicas(image, caller, report);
         }
     }
 
@@ -103,32 +107,65 @@ final class LayoutFindings {
         }
     }
 
-    private static void singleReplicas(MetadataImage image, Caller caller, FindingReport report) {
-        List<String> topics =
-                image.topicsByName().values().stream()
-                        .filter(topic ->
-                                topic.partitions().stream()
-                                        .anyMatch(each -> each.replicas().size() == 1))
-                        .map(TopicImage::name)
-                        .filter(name -> !InternalTopics.contains(name) && caller.sees(name))
-                        .sorted()
-                        .toList();
+    private static void fewReplicas(MetadataImage image, Caller caller, FindingReport report) {
+        int wanted = Math.min(ADVISED_REPLICAS, image.defaultsInEffect().replicationFactor());
+        Predicate<PartitionImage> older =
+                each ->
+                        image.level() >= MetadataLevel.AUTOMATIC_REPLICAS
+                                && each.origin().factor() == Factor.UNKNOWN
+                                && !each.origin().pinned()
+                                && each.replicas().size() < wanted;
+        Predicate<PartitionImage> growing =
+                each -> wanted > 1 && each.origin().followsClusterSize();
+        Predicate<PartitionImage> single = each -> each.replicas().size() == 1;
+
+        List<String> topics = topicsWith(image, caller, older);
+        if (!topics.isEmpty()) {
+            Remedy reassign = reassign(topics.getFirst(), wanted);
+            report.cluster(
+                    Level.WARNING,
+                    FindingCause.TOO_FEW_REPLICAS,
+                    "%s fewer than %d replicas, and an earlier release did not record whether that was intended. To add replicas, run %s. To keep the replication factor, run that command with the current number."
+                            .formatted(subject(topics), wanted, reassign),
+                    reassign);
+        }
+        topics = topicsWith(image, caller, single.and(older.negate()).and(growing.negate()));
         if (!topics.isEmpty()) {
             Remedy reassign = reassign(topics.getFirst(), ADVISED_REPLICAS);
             report.cluster(
                     Level.ADVICE,
                     FindingCause.SINGLE_REPLICA,
-                    "Topic %s%s only one replica, so a disk failure can lose records. To add replicas, run %s."
-                            .formatted(
-                                    topics.getFirst(),
-                                    topics.size() == 1
-                                            ? " has"
-                                            : " and "
-                                                    + Plural.of(topics.size() - 1, "other topic")
-                                                    + " have",
-                                    reassign),
+                    "%s only one replica, so a disk failure can lose records. To add replicas, run %s."
+                            .formatted(subject(topics), reassign),
                     reassign);
         }
+        topics = topicsWith(image, caller, single.and(growing));
+        if (!topics.isEmpty()) {
+            Remedy plan = Remedy.of("cluster balance");
+            report.cluster(
+                    Level.ADVICE,
+                    FindingCause.SINGLE_REPLICA,
+                    "%s only one replica until the balancer has added more. For its plan, run %s."
+                            .formatted(subject(topics), plan),
+                    plan);
+        }
+    }
+
+    private static List<String> topicsWith(
+            MetadataImage image, Caller caller, Predicate<PartitionImage> condition) {
+        return image.topicsByName().values().stream()
+                .filter(topic -> topic.partitions().stream().anyMatch(condition))
+                .map(TopicImage::name)
+                .filter(name -> !InternalTopics.contains(name) && caller.sees(name))
+                .sorted()
+                .toList();
+    }
+
+    private static String subject(List<String> topics) {
+        return topics.size() == 1
+                ? "Topic %s has".formatted(topics.getFirst())
+                : "Topic %s and %s have"
+                        .formatted(topics.getFirst(), Plural.of(topics.size() - 1, "other topic"));
     }
 
     private static Remedy reassign(String topic, int replicas) {

@@ -3,6 +3,7 @@ package io.mlog.inspection;
 import static io.mlog.inspection.InspectedBroker.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
@@ -75,6 +76,16 @@ final class NodeFindingsTest {
         assertThat(findings()).hasSize(2).contains("note TOO_FEW_REPLICAS bills");
         assertThat(response().findings().getLast().sentence())
                 .contains("mlog topic reassign bills --replication-factor 3");
+    }
+
+    @Test
+    void aTopicOfAnEarlierReleaseWithFewReplicasIsAWarning() {
+        broker.addPartition("bills", 1, List.of(1, 2), List.of(1, 2));
+        assertThat(findings()).isEmpty();
+
+        broker.topics.metadataVersion = MetadataLevel.AUTOMATIC_REPLICAS;
+
+        assertThat(findings()).containsExactly("warning TOO_FEW_REPLICAS fake-cluster");
     }
 
     @Test

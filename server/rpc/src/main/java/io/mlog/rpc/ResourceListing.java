@@ -121,6 +121,7 @@ final class ResourceListing {
                 configs,
                 topic.partitions().size(),
                 topic.replicationFactor(),
+                topic.partitions().getFirst().origin().followsClusterSize(),
                 unknown,
                 InternalTopic.of(topic.name(), schemasTopic).isPresent(),
                 TopicLink.of(image.links(), topic.id()).isPresent(),
@@ -184,6 +185,6 @@ final class ResourceListing {
     }
 
     private static Resource resource(String name, Map<String, String> configs) {
-        return new Resource(name, configs, 0, 0, false, false, false, false);
+        return new Resource(name, configs, 0, 0, false, false, false, false, false);
     }
 }

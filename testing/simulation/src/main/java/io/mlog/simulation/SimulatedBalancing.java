@@ -89,6 +89,10 @@ final class SimulatedBalancing {
                             case DRAIN -> Counts.Kind.MOVES_OFF_LEAVING_BROKERS;
                             case RACKS -> Counts.Kind.MOVES_TO_OTHER_RACKS;
                             case DISK -> Counts.Kind.MOVES_OFF_FULL_DISKS;
+                            case REPLICATION_FACTOR ->
+                                    throw new Violation(
+                                            "%s has a chosen replication factor, but gets replicas"
+                                                    .formatted(name));
                             case REPLICAS, LEADERS -> Counts.Kind.MOVES_FOR_EVEN_COUNTS;
                         });
             }

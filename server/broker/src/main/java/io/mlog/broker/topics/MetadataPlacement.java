@@ -73,7 +73,10 @@ public final class MetadataPlacement implements PlacementService {
                             return new ReplicaMoves(log.image())
                                     .resize(known, Set.copyOf(partitions), replicas);
                         })
-                .thenCompose(this::reassignUnpinned);
+                .thenCompose(wishes ->
+                        log.image().level() < MetadataLevel.AUTOMATIC_REPLICAS
+                                ? reassignUnpinned(wishes)
+                                : results(new MetadataCommand.SetReplicationFactor(wishes)));
     }
 
     @Override

@@ -98,6 +98,9 @@ public final class PartitionAdmission implements CommandAdmission {
             case MetadataCommand.ResizePartitions resize ->
                     resize.reassignments().stream()
                             .allMatch(each -> InternalTopics.contains(each.partition().topic()));
+            case MetadataCommand.SetReplicationFactor set ->
+                    set.reassignments().stream()
+                            .allMatch(each -> InternalTopics.contains(each.partition().topic()));
             default -> false;
         };
     }
@@ -120,6 +123,7 @@ public final class PartitionAdmission implements CommandAdmission {
                             .formatted(more.topic(), more.total());
             case MetadataCommand.ReassignPartitions _,
                     MetadataCommand.ResizePartitions _,
+                    MetadataCommand.SetReplicationFactor _,
                     MetadataCommand.MovePartitions _ ->
                     "the reassignment";
             case MetadataCommand.Restore _ -> "the restored topics";

@@ -21,7 +21,7 @@ final class ReplicationThrottleTest {
     private static final TopicIdPartition OTHER = new TopicIdPartition(new TopicId(1, 2), 1);
 
     private static final AssignmentOrigin BALANCER =
-            new AssignmentOrigin(false, BalanceGoal.REPLICAS);
+            new AssignmentOrigin(false, BalanceGoal.REPLICAS, AssignmentOrigin.Factor.CHOSEN);
 
     private long nowNanos = -77;
 

@@ -16,10 +16,6 @@ import java.util.Set;
  * Plans missing replicas of the brokers' internal topics, which were created while there were fewer
  * brokers. Only adds replicas, to {@value #MOST_AT_ONCE} partitions at a time.
  *
- * <p>While there are fewer brokers than wanted replicas, replicas are added only if the partition
- * then survives more broker failures than before. A second replica alone does not help: both must
- * be in sync, so the failure of either broker stops the partition.
- *
  * <p>A partition gets its replicas once the partition and the number of brokers in service have not
  * changed for {@value #PATIENCE_MS} ms. So a node that is being removed gets no replicas, and
  * partitions that an operator moves, or has just moved, are left alone, as are pinned ones. One
@@ -64,7 +60,7 @@ public final class MissingCopies {
                     mostNow--;
                 } else if (partition.hasLeader()
                         && !partition.origin().pinned()
-                        && isBetter(topic, partition, wanted)) {
+                        && topic.shouldGrow(partition.replicas().size(), wanted, replicas)) {
                     TopicPartition name = new TopicPartition(topic.name(), partition.partition());
                     next.put(name, lack(name, partition.partitionEpoch(), brokers, nowMs));
                 }
@@ -79,16 +75,6 @@ public final class MissingCopies {
                         .toList();
         due.forEach(next::remove);
         return due.isEmpty() ? List.of() : grown(image, due, wanted);
-    }
-
-    private boolean isBetter(TopicImage topic, PartitionImage partition, int wanted) {
-        int present = partition.replicas().size();
-        return present < wanted
-                && (wanted == replicas || mayDie(topic, wanted) > mayDie(topic, present));
-    }
-
-    private static int mayDie(TopicImage topic, int copies) {
-        return copies - topic.minInsyncReplicas(copies);
     }
 
     private Lack lack(TopicPartition name, int partitionEpoch, int brokers, long nowMs) {

@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.command.MetadataCommand.MovePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.PartitionMove;
 import io.mlog.core.metadata.command.MetadataCommand.SetBalanceProgress;
+import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.LiveBrokers;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -78,7 +79,10 @@ final class BalanceDecider {
         List<Integer> present = before.targetReplicas();
         Assignments.checkTarget(image, move.replicas());
         require(
-                move.replicas().size() == present.size(),
+                move.goal() == BalanceGoal.REPLICATION_FACTOR
+                        ? before.origin().followsClusterSize()
+                                && move.replicas().size() > present.size()
+                        : move.replicas().size() == present.size(),
                 draft,
                 "its replication factor would change");
         require(

@@ -60,6 +60,7 @@ final class BrokerDecider {
         records.add(new BrokerRegistered(present));
         if (known.isEmpty()) {
             records.addAll(DefaultsDecider.register(image, id));
+            records.addAll(ReassignmentDecider.firstGrowth(image));
         }
         known.ifPresent(earlier -> FencingDecider.replaceBoot(image, earlier, present, records));
         return new Decision.Accepted(records, after -> new Outcome.BrokerId(id));

@@ -76,6 +76,8 @@ final class CommandDispatcher {
                     case MetadataCommand.ReassignPartitions c ->
                             ReassignmentDecider.reassign(image, c);
                     case MetadataCommand.ResizePartitions c -> ReassignmentDecider.resize(image, c);
+                    case MetadataCommand.SetReplicationFactor c ->
+                            ReassignmentDecider.setFactor(image, c);
                     case MetadataCommand.UnpinPartitions c -> ReassignmentDecider.unpin(image, c);
                     case MetadataCommand.MovePartitions c -> BalanceDecider.move(image, c);
                     case MetadataCommand.SetBalanceProgress c -> BalanceDecider.progress(image, c);

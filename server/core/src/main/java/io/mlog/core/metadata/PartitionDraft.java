@@ -90,12 +90,16 @@ final class PartitionDraft {
     }
 
     void pin(boolean pinned) {
-        origin = new AssignmentOrigin(pinned, origin.movingFor());
+        origin = new AssignmentOrigin(pinned, origin.movingFor(), origin.factor());
+    }
+
+    void factor(AssignmentOrigin.Factor factor) {
+        origin = origin.with(factor);
     }
 
     /** Marks the reassignment as the balancer's until it ends; null for any other origin. */
     void movingFor(@Nullable BalanceGoal goal) {
-        origin = new AssignmentOrigin(origin.pinned(), goal);
+        origin = new AssignmentOrigin(origin.pinned(), goal, origin.factor());
     }
 
     int leader() {

@@ -3,30 +3,72 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataCommand.ResizePartitions;
+import io.mlog.core.metadata.command.MetadataCommand.SetReplicationFactor;
 import io.mlog.core.metadata.command.MetadataCommand.UnpinPartitions;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.LiveBrokers;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Decides which brokers partitions move to. */
 final class ReassignmentDecider {
     private ReassignmentDecider() {}
 
     static Decision reassign(MetadataImage image, ReassignPartitions command) {
-        return reassign(image, command.reassignments(), image.level() >= MetadataLevel.BALANCING);
+        return reassign(
+                image,
+                command.reassignments(),
+                (draft, replicas) -> {
+                    if (image.level() >= MetadataLevel.BALANCING) {
+                        draft.pin(true);
+                    }
+                    if (image.level() >= MetadataLevel.AUTOMATIC_REPLICAS
+                            && replicas.size() != draft.before().targetReplicas().size()) {
+                        draft.factor(Factor.CHOSEN);
+                    }
+                });
     }
 
     static Decision resize(MetadataImage image, ResizePartitions command) {
         LevelDecider.require(image, MetadataLevel.BALANCING);
-        return reassign(image, command.reassignments(), false);
+        return reassign(image, command.reassignments(), (_, _) -> {});
+    }
+
+    static Decision setFactor(MetadataImage image, SetReplicationFactor command) {
+        LevelDecider.require(image, MetadataLevel.AUTOMATIC_REPLICAS);
+        return reassign(image, command.reassignments(), (draft, _) -> draft.factor(Factor.CHOSEN));
+    }
+
+    /**
+     * The records for a single broker that gets a second one. It allowed only one replica, so the
+     * replication factor of its older partitions counts as not chosen.
+     */
+    static List<MetadataRecord> firstGrowth(MetadataImage image) {
+        if (image.level() < MetadataLevel.AUTOMATIC_REPLICAS || image.brokers().size() != 1) {
+            return List.of();
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        for (TopicImage topic : image.topicsInOrder()) {
+            for (PartitionImage partition : topic.partitions()) {
+                if (partition.origin().factor() == Factor.UNKNOWN) {
+                    PartitionDraft draft = new PartitionDraft(image, topic, partition);
+                    draft.factor(Factor.AUTOMATIC);
+                    draft.addRecords(records);
+                }
+            }
+        }
+        return List.copyOf(records);
     }
 
     static Decision unpin(MetadataImage image, UnpinPartitions command) {
@@ -44,7 +86,11 @@ final class ReassignmentDecider {
         return results.decision();
     }
 
-    private static Decision reassign(MetadataImage image, List<Reassignment> wishes, boolean pins) {
+    /** Calls {@code markOrigin} with the new replicas of each partition that gets any. */
+    private static Decision reassign(
+            MetadataImage image,
+            List<Reassignment> wishes,
+            BiConsumer<PartitionDraft, List<Integer>> markOrigin) {
         PartitionBatch.checkSize(wishes.size());
         LiveBrokers live = new LiveBrokers(image);
         Set<TopicPartition> seen = new HashSet<>();
@@ -55,9 +101,7 @@ final class ReassignmentDecider {
                 if (!wish.replicas().isEmpty()) {
                     Assignments.checkTarget(image, wish.replicas());
                     checkMinIsr(draft, wish.replicas().size());
-                    if (pins) {
-                        draft.pin(true);
-                    }
+                    markOrigin.accept(draft, wish.replicas());
                 }
                 draft.movingFor(null);
                 begin(draft, wish.replicas(), live);

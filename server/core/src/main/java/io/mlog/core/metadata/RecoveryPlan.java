@@ -1,5 +1,6 @@
 package io.mlog.core.metadata;
 
+import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -85,7 +86,13 @@ public record RecoveryPlan(
                     outOfSync.add(name);
                     candidates = replicas;
                 }
-                records.addAll(shrink(name, partition, replicas, candidates, epoch));
+                records.addAll(
+                        shrink(
+                                name,
+                                partition.originWith(replicas.size(), before.level()),
+                                replicas,
+                                candidates,
+                                epoch));
             }
         }
         return new RecoveryPlan(
@@ -103,7 +110,7 @@ public record RecoveryPlan(
     /** Several candidates are made eligible, so that the one with the longest log is elected. */
     private static List<MetadataRecord> shrink(
             TopicPartition name,
-            PartitionImage partition,
+            AssignmentOrigin origin,
             List<Integer> replicas,
             List<Integer> candidates,
             int epoch) {
@@ -112,6 +119,6 @@ public record RecoveryPlan(
                 new MetadataRecord.IsrUpdate(name, candidates.subList(0, 1), null, epoch),
                 new MetadataRecord.CandidatesChange(
                         name, candidates.subList(1, candidates.size()), List.of(), epoch),
-                new MetadataRecord.OriginChange(name, partition.origin().atRest(), epoch));
+                new MetadataRecord.OriginChange(name, origin, epoch));
     }
 }

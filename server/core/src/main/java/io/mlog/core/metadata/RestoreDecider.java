@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -131,10 +132,11 @@ final class RestoreDecider {
         if (begun(image).finished() || image.topic(topic.id()).isPresent()) {
             return List.of();
         }
-        int replicas =
-                Math.max(
-                        1,
-                        Math.min(topic.replicas(), new ReplicaPlacement(image).stayingBrokers()));
+        int wanted =
+                topic.factor() == Factor.AUTOMATIC
+                        ? Math.max(topic.replicas(), image.defaultsInEffect().replicationFactor())
+                        : topic.replicas();
+        int replicas = Math.max(1, Math.min(wanted, new ReplicaPlacement(image).stayingBrokers()));
         Map<String, String> configs = writable(image, topic, replicas);
         List<MetadataRecord> records =
                 new ArrayList<>(
@@ -146,7 +148,8 @@ final class RestoreDecider {
                                         topic.logs().size(),
                                         replicas,
                                         List.of(),
-                                        configs)));
+                                        configs),
+                                replicas < topic.replicas() ? Factor.AUTOMATIC : topic.factor()));
         records.addAll(MinIsrDecider.mark(image, topic.name(), topic.configs(), configs));
         for (MetadataRecord record : List.copyOf(records)) {
             if (record instanceof MetadataRecord.PartitionCreated created) {

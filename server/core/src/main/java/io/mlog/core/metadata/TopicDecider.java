@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataCommand.CreatePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -41,10 +42,14 @@ final class TopicDecider {
                         command.assignments(),
                         DefaultsDecider.withCleanupPolicy(
                                 image, command.name(), command.configs()));
-        return Decision.acceptTopic(command.name(), creation(image, completed));
+        boolean chosen =
+                command.replicas() != MetadataCommand.DEFAULT || !command.assignments().isEmpty();
+        return Decision.acceptTopic(
+                command.name(),
+                creation(image, completed, chosen ? Factor.CHOSEN : Factor.AUTOMATIC));
     }
 
-    static List<MetadataRecord> creation(MetadataImage image, CreateTopic command) {
+    static List<MetadataRecord> creation(MetadataImage image, CreateTopic command, Factor factor) {
         String name = TopicName.check(command.name());
         requireUnusedName(image, name);
         TopicId id = command.topicId();
@@ -56,7 +61,8 @@ final class TopicDecider {
         List<MetadataRecord> records = new ArrayList<>(replicas.size() + 1);
         records.add(new TopicCreated(name, id, configs));
         records.addAll(MinIsrDecider.mark(image, name, command.configs(), writable));
-        addPartitionRecords(image, name, 0, replicas, !command.assignments().isEmpty(), records);
+        addPartitionRecords(
+                image, name, 0, replicas, origin(image, command.assignments(), factor), records);
         return records;
     }
 
@@ -160,7 +166,10 @@ final class TopicDecider {
                 topic.name(),
                 currentCount,
                 replicas,
-                !command.assignments().isEmpty(),
+                origin(
+                        image,
+                        command.assignments(),
+                        topic.partitions().getFirst().origin().factor()),
                 records);
         return Decision.acceptTopic(topic.name(), records);
     }
@@ -219,17 +228,21 @@ final class TopicDecider {
         }
     }
 
+    private static AssignmentOrigin origin(
+            MetadataImage image, List<List<Integer>> assignments, Factor factor) {
+        return new AssignmentOrigin(
+                !assignments.isEmpty() && image.level() >= MetadataLevel.BALANCING,
+                null,
+                image.level() >= MetadataLevel.AUTOMATIC_REPLICAS ? factor : Factor.UNKNOWN);
+    }
+
     private static void addPartitionRecords(
             MetadataImage image,
             String topic,
             int firstIndex,
             List<List<Integer>> replicas,
-            boolean explicit,
+            AssignmentOrigin origin,
             List<MetadataRecord> records) {
-        AssignmentOrigin origin =
-                explicit && image.level() >= MetadataLevel.BALANCING
-                        ? AssignmentOrigin.OPERATOR
-                        : AssignmentOrigin.CLUSTER;
         // In an undeleted topic, lower epochs mean records from before the deletion.
         int leaderEpoch =
                 image.topic(topic)

@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how kept records become a topic again. A partition with kept logs starts without a
@@ -180,9 +182,17 @@ final class UndeleteDecider {
                 null,
                 empty ? List.of() : lastSet.subList(1, lastSet.size()),
                 List.of(),
-                former != null && former.origin().pinned()
-                        ? AssignmentOrigin.OPERATOR
-                        : AssignmentOrigin.CLUSTER);
+                origin(image, former, replicas.size()));
+    }
+
+    private static AssignmentOrigin origin(
+            MetadataImage image, @Nullable PartitionImage former, int replicas) {
+        if (former != null) {
+            return former.originWith(replicas, image.level());
+        }
+        return image.level() >= MetadataLevel.AUTOMATIC_REPLICAS
+                ? AssignmentOrigin.AUTOMATIC
+                : AssignmentOrigin.CLUSTER;
     }
 
     /** The holders, completed by the former replicas and then by other brokers. */

@@ -12,6 +12,7 @@ import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataCommand.SetBalanceProgress;
 import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceImage;
 import io.mlog.core.metadata.image.BalanceProgress;
@@ -40,10 +41,10 @@ class BalanceCommandsTest {
         unpin();
         cluster.done(
                 new MetadataCommand.ResizePartitions(List.of(new Reassignment(T0, List.of(1, 2)))));
-        assertThat(partition().origin()).isEqualTo(AssignmentOrigin.CLUSTER);
+        assertThat(partition().origin()).isEqualTo(AssignmentOrigin.CLUSTER.with(Factor.CHOSEN));
 
         cluster.done(new ReassignPartitions(List.of(new Reassignment(T0, List.of(1, 2)))));
-        assertThat(partition().origin()).isEqualTo(AssignmentOrigin.OPERATOR);
+        assertThat(partition().origin()).isEqualTo(AssignmentOrigin.OPERATOR.with(Factor.CHOSEN));
     }
 
     @Test
@@ -55,7 +56,7 @@ class BalanceCommandsTest {
         cluster.inSync("t", 0, 1, 2, 3, 4);
 
         assertThat(partition().replicas()).containsExactly(4, 2, 3);
-        assertThat(partition().origin()).isEqualTo(AssignmentOrigin.CLUSTER);
+        assertThat(partition().origin()).isEqualTo(AssignmentOrigin.CLUSTER.with(Factor.CHOSEN));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.ErrorCode;
@@ -67,6 +68,7 @@ class CappedMinIsrTest {
                                         "t",
                                         new TopicId(1, 2),
                                         1,
+                                        Factor.UNKNOWN,
                                         TWO,
                                         9,
                                         List.of(RemoteLog.NONE)))));

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
@@ -133,7 +134,13 @@ class ClusterDefaultsTest {
         set(cluster, "cleanup-policy", "compact");
         var topic =
                 new RestoreStep.Topic(
-                        "t", new TopicId(1, 2), 1, Map.of(), 9, List.of(RemoteLog.NONE));
+                        "t",
+                        new TopicId(1, 2),
+                        1,
+                        Factor.UNKNOWN,
+                        Map.of(),
+                        9,
+                        List.of(RemoteLog.NONE));
 
         cluster.done(
                 new MetadataCommand.Restore(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -73,6 +74,7 @@ class LoweredMinIsrTest {
                         "t",
                         new TopicId(1, 2),
                         3,
+                        Factor.UNKNOWN,
                         Map.of(MIN_ISR, "2"),
                         1000,
                         List.of(RemoteLog.NONE));

@@ -67,7 +67,12 @@ final class RandomClusterCommands {
         return switch (random.nextInt(8)) {
             case 0 -> new MetadataCommand.MarkLeaving(broker(image), random.nextInt(3) == 0);
             case 1 -> new MetadataCommand.UnpinPartitions(List.of(partition(image)));
-            case 2 -> new MetadataCommand.ResizePartitions(reassignment(image).reassignments());
+            case 2 ->
+                    random.nextBoolean()
+                            ? new MetadataCommand.ResizePartitions(
+                                    reassignment(image).reassignments())
+                            : new MetadataCommand.SetReplicationFactor(
+                                    reassignment(image).reassignments());
             case 3 ->
                     new MetadataCommand.SetBalanceProgress(
                             new BalanceProgress(

@@ -8,6 +8,7 @@ import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
@@ -48,6 +49,7 @@ class RestoreCommandsTest {
                 "orders",
                 ORDERS,
                 3,
+                Factor.UNKNOWN,
                 Map.of("min.insync.replicas", "3", "retention.ms", "9"),
                 1000,
                 Collections.nCopies(partitions, LOG));

@@ -5,6 +5,7 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
@@ -45,6 +46,7 @@ final class RestorePlan {
 
     private final StoredBackups.Found found;
     private final MetadataImage source;
+    private final int targetVersion;
     private final AccessImage access;
     private final String schemasTopic;
     private final LeftOutPartitions leftOut;
@@ -58,7 +60,8 @@ final class RestorePlan {
         this.source = found.contents().image();
         this.schemasTopic = context.settings().schemasTopic();
         check();
-        requireVersionFor(source, context.log().image().level());
+        this.targetVersion = context.log().image().level();
+        requireVersionFor(source, targetVersion);
         this.leftOut = new LeftOutPartitions(order.withoutRecords(), source);
         this.access =
                 order.withoutUsers()
@@ -216,9 +219,19 @@ final class RestorePlan {
                 topic.name(),
                 topic.id(),
                 topic.replicationFactor(),
+                factorOf(topic),
                 source.loweredMinIsr().originalConfigs(topic),
                 leaderEpochOf(topic),
                 logs);
+    }
+
+    /** A single broker allowed only one replica, so its older topics count as not chosen. */
+    private Factor factorOf(TopicImage topic) {
+        if (targetVersion < MetadataLevel.AUTOMATIC_REPLICAS) {
+            return Factor.UNKNOWN;
+        }
+        Factor factor = topic.partitions().getFirst().origin().factor();
+        return factor == Factor.UNKNOWN && source.brokers().size() == 1 ? Factor.AUTOMATIC : factor;
     }
 
     RestoreService.Topic describe(TopicImage topic, long nowMs) {
@@ -261,7 +274,7 @@ final class RestorePlan {
         long lowered = topics.stream().filter(each -> each.replicationFactor() > brokers).count();
         if (lowered > 0) {
             warnings.add(
-                    "the replication factor of %s is lowered to %d, the number of brokers: start all brokers before the restore"
+                    "the replication factor of %s is lowered to %d, the number of brokers: when brokers join, it rises only to default-replication-factor"
                             .formatted(Plural.of(lowered, "topic"), brokers));
         }
         if (configs().keySet().stream().anyMatch(owner -> !isRestored(owner))) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.Link;
@@ -55,6 +56,7 @@ class ClaimsTest {
                                         "orders",
                                         ID.topicId(),
                                         1,
+                                        Factor.UNKNOWN,
                                         Map.of(),
                                         StoredCluster.EPOCH,
                                         List.of(source.cluster.lastPointer())),
@@ -316,6 +318,7 @@ class ClaimsTest {
                                         "wide",
                                         new TopicId(5, 5),
                                         1,
+                                        Factor.UNKNOWN,
                                         Map.of(),
                                         StoredCluster.EPOCH,
                                         Collections.nCopies(

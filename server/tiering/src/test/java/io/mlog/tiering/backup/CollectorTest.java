@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicId;
@@ -58,6 +59,7 @@ class CollectorTest {
                         "orders",
                         ID.topicId(),
                         1,
+                        Factor.UNKNOWN,
                         Map.of(),
                         StoredCluster.EPOCH,
                         List.of(restored)),

@@ -122,7 +122,9 @@ final class Export {
             });
             Map<String, Object> entry = new LinkedHashMap<>();
             entry.put("partitions", topic.partitions());
-            entry.put("replication-factor", topic.replicas());
+            if (!topic.automaticReplicas()) {
+                entry.put("replication-factor", topic.replicas());
+            }
             if (!configs.isEmpty()) {
                 entry.put("configs", typed(configs));
             }

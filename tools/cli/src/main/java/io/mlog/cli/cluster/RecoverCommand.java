@@ -102,7 +102,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 "%s is now the only voter. The old metadata is in %s."
                         .formatted(self.nodeId(), recovery.apply()));
         say(
-                "Start the surviving brokers, add brokers with empty data directories, and run mlog topic reassign TOPIC --replication-factor N for each topic.");
+                "Start the surviving brokers, and add brokers with empty data directories. Then run mlog why cluster, which names the topics that still lack replicas.");
         return 0;
     }
 

@@ -96,8 +96,11 @@ class TopicPlannerTest {
 
     @Test
     void internalAndLinkedTopicsAreNeverPruned() {
-        topics.put("registry", new Resource("registry", Map.of(), 1, 1, false, true, false, false));
-        topics.put("linked", new Resource("linked", Map.of(), 1, 1, false, false, true, false));
+        topics.put(
+                "registry",
+                new Resource("registry", Map.of(), 1, 1, false, false, true, false, false));
+        topics.put(
+                "linked", new Resource("linked", Map.of(), 1, 1, false, false, false, true, false));
         Stream.of("__other", "_schemas", "a").forEach(name -> topic(name, Map.of()));
         assertThat(prune("topics: {}").lines())
                 .containsExactly("- topic a", "warning: topic a: all its records are deleted");
@@ -112,7 +115,7 @@ class TopicPlannerTest {
     }
 
     private void topic(String name, Map<String, String> configs) {
-        topics.put(name, new Resource(name, configs, 1, 1, false, false, false, false));
+        topics.put(name, new Resource(name, configs, 1, 1, false, false, false, false, false));
     }
 
     private Plan prune(String text) {
@@ -120,7 +123,16 @@ class TopicPlannerTest {
         reader.read(Path.of("f"), "f", text + "\nprefixes: ['']");
         Manifest file = reader.manifest();
         Resource cluster =
-                new Resource(ResourceType.CLUSTER_NAME, settings, 0, 0, false, false, false, false);
+                new Resource(
+                        ResourceType.CLUSTER_NAME,
+                        settings,
+                        0,
+                        0,
+                        false,
+                        false,
+                        false,
+                        false,
+                        false);
         Plan plan = new Plan(problems, true);
         new TopicPlanner(
                         file,

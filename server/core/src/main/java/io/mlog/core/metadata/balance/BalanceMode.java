@@ -8,7 +8,7 @@ public enum BalanceMode {
     AUTO,
     /** Carries out the plan. */
     ON,
-    /** Shows the plan, and carries it out on request. */
+    /** Adds missing replicas. Shows the rest of the plan, and carries it out on request. */
     ADVISE,
     /** Makes no plan. */
     OFF;

@@ -4,6 +4,8 @@ import io.mlog.core.metadata.balance.Blocker.Cause;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLimits;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Plural;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -18,7 +20,7 @@ import java.util.function.ToIntFunction;
  * rank.
  *
  * <p>Each step improves its own goal and worsens no earlier one, so planning ends, and the cluster
- * never returns to an earlier layout unless brokers or disks change. A plan keeps every replication
+ * never returns to an earlier layout unless brokers or disks change. A plan lowers no replication
  * factor and never touches a partition without a leader. A pure function of its input.
  */
 public final class BalancePlanner {
@@ -26,6 +28,7 @@ public final class BalancePlanner {
 
     private final Conditions conditions;
     private final BalanceProgress begun;
+    private final int defaultReplicas;
     private final Layout layout;
     private final Absences absences;
     private final Map<Cause, Blocker> blockers = new EnumMap<>(Cause.class);
@@ -34,6 +37,10 @@ public final class BalancePlanner {
     private BalancePlanner(MetadataImage image, Conditions conditions) {
         this.conditions = conditions;
         this.begun = image.balance().progress();
+        this.defaultReplicas =
+                Math.min(
+                        image.defaultsInEffect().replicationFactor(),
+                        MetadataLimits.REPLICAS_OF_PARTITION);
         this.layout = new Layout(image, conditions.reports(), conditions.resting());
         this.absences = new Absences(layout, conditions);
         for (PlannedBroker broker : layout.brokers) {
@@ -58,6 +65,9 @@ public final class BalancePlanner {
                     each -> absences.isLost(each) && !each.image.leaving());
         }
         empty(BalanceGoal.DRAIN, each -> each.image.leaving());
+        if (wants(BalanceGoal.REPLICATION_FACTOR)) {
+            layout.partitions.forEach(this::addReplicas);
+        }
         boolean replicas = false;
         boolean leaders = false;
         if (pause.isEmpty()) {
@@ -187,6 +197,35 @@ public final class BalancePlanner {
 
     private boolean fits(PlannedBroker broker, PlannedPartition partition) {
         return broker.hasRoom(partition.bytes, conditions.diskPercent());
+    }
+
+    /** A partition that moves for an earlier goal gets its replicas in a later plan. */
+    private void addReplicas(PlannedPartition partition) {
+        int present = partition.replicas.size();
+        if (present >= defaultReplicas
+                || !partition.image.origin().followsClusterSize()
+                || !partition.isSteady()
+                || partition.goal != null) {
+            return;
+        }
+        TopicImage topic = partition.topic.image;
+        Predicate<PlannedBroker> hasRoom = to -> fits(to, partition);
+        int possible = possibleReplicas(partition, hasRoom);
+        if (topic.shouldGrow(present, possible, defaultReplicas)) {
+            while (partition.replicas.size() < possible) {
+                partition.add(layout.receiver(partition, null, hasRoom).orElseThrow());
+            }
+            partition.changedFor(BalanceGoal.REPLICATION_FACTOR);
+        } else if (topic.shouldGrow(
+                present, possibleReplicas(partition, _ -> true), defaultReplicas)) {
+            held(Cause.NO_ROOM, BalanceGoal.REPLICATION_FACTOR.reason());
+        }
+    }
+
+    private int possibleReplicas(PlannedPartition partition, Predicate<PlannedBroker> allowed) {
+        long receivers =
+                layout.available.stream().filter(allowed).filter(to -> !partition.has(to)).count();
+        return Math.min(defaultReplicas, partition.replicas.size() + (int) receivers);
     }
 
     private void spreadOverRacks() {

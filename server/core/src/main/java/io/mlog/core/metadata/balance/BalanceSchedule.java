@@ -42,7 +42,13 @@ public final class BalanceSchedule {
     private static final int QUICK_REPEATS = 3;
     private static final Set<BalanceGoal> ALL = Set.of(BalanceGoal.values());
     private static final Set<BalanceGoal> URGENT =
-            Set.of(BalanceGoal.REPLACE_OFFLINE, BalanceGoal.DRAIN, BalanceGoal.DISK);
+            Set.of(
+                    BalanceGoal.REPLACE_OFFLINE,
+                    BalanceGoal.DRAIN,
+                    BalanceGoal.REPLICATION_FACTOR,
+                    BalanceGoal.DISK);
+    private static final Set<BalanceGoal> WHILE_ADVISING =
+            Set.of(BalanceGoal.DRAIN, BalanceGoal.REPLICATION_FACTOR);
     private static final Set<BalanceGoal> DRAIN = Set.of(BalanceGoal.DRAIN);
 
     private final BrokerTimers timers;
@@ -79,6 +85,7 @@ public final class BalanceSchedule {
     private record Phase(
             BalancePolicy policy,
             int level,
+            int defaultReplicas,
             Map<Integer, BrokerImage> brokers,
             Set<Integer> missing,
             Set<Integer> lost,
@@ -90,7 +97,15 @@ public final class BalanceSchedule {
         this.image = image;
         this.timers = new BrokerTimers(image, nowMs);
         this.phase =
-                new Phase(policy, image.level(), image.brokers(), Set.of(), Set.of(), false, false);
+                new Phase(
+                        policy,
+                        image.level(),
+                        image.defaultsInEffect().replicationFactor(),
+                        image.brokers(),
+                        Set.of(),
+                        Set.of(),
+                        false,
+                        false);
         this.progress = image.balance().progress();
         this.plannedMs = nowMs - policy.planMs();
         running.observe(image, nowMs);
@@ -114,6 +129,7 @@ public final class BalanceSchedule {
                 new Phase(
                         policy,
                         image.level(),
+                        image.defaultsInEffect().replicationFactor(),
                         image.brokers(),
                         timers.offlineFor(Math.min(RESTART_MS, policy.offlineMs()), nowMs),
                         timers.offlineFor(policy.offlineMs(), nowMs),
@@ -230,7 +246,9 @@ public final class BalanceSchedule {
         boolean automatic = mode() == BalanceMode.ON;
         boolean calm = phase.settled && !phase.mixedVersions;
         Set<BalanceGoal> allowed =
-                onRequest || (automatic && calm) ? ALL : automatic ? URGENT : DRAIN;
+                onRequest || (automatic && calm)
+                        ? ALL
+                        : automatic ? URGENT : mode() == BalanceMode.OFF ? DRAIN : WHILE_ADVISING;
         plan = BalancePlanner.plan(image, conditions);
         carriesOut = plan.moves().stream().anyMatch(move -> allowed.contains(move.goal()));
         if (carriesOut && !allowed.containsAll(conditions.goals())) {

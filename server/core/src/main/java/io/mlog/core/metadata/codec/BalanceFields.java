@@ -2,6 +2,7 @@ package io.mlog.core.metadata.codec;
 
 import io.mlog.core.metadata.command.MetadataCommand.MovePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.PartitionMove;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceProgress;
 import java.util.List;
@@ -18,9 +19,25 @@ final class BalanceFields {
                     BalanceGoal.RACKS,
                     BalanceGoal.DISK,
                     BalanceGoal.REPLICAS,
-                    BalanceGoal.LEADERS);
+                    BalanceGoal.LEADERS,
+                    BalanceGoal.REPLICATION_FACTOR);
+
+    /** The position in this list is the number. */
+    private static final List<Factor> FACTORS =
+            List.of(Factor.UNKNOWN, Factor.CHOSEN, Factor.AUTOMATIC);
 
     private BalanceFields() {}
+
+    static int numberOf(Factor factor) {
+        return FACTORS.indexOf(factor);
+    }
+
+    static Factor factor(int number, FieldReader in) {
+        if (number < 0 || number >= FACTORS.size()) {
+            throw in.damaged("an unknown origin of a replication factor " + number);
+        }
+        return FACTORS.get(number);
+    }
 
     static void put(BalanceProgress progress, FieldWriter out) {
         out.putByte(progress.requested() ? 1 : 0);

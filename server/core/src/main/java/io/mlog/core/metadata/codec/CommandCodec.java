@@ -63,6 +63,7 @@ public final class CommandCodec {
     private static final int CHANGE_LINK = 52;
     private static final int ALLOCATE_OWN_PRODUCER_IDS = 53;
     private static final int CHANGE_KEPT = 54;
+    private static final int SET_REPLICATION_FACTOR = 55;
     private static final int SET_MISSED_OFFSETS = 50;
     private static final int SET_STORED_SCHEMA_IDS = 47;
 
@@ -232,6 +233,10 @@ public final class CommandCodec {
                 out.putByte(RESIZE_PARTITIONS);
                 ClusterCommandFields.putReassignments(c.reassignments(), out);
             }
+            case MetadataCommand.SetReplicationFactor c -> {
+                out.putByte(SET_REPLICATION_FACTOR);
+                ClusterCommandFields.putReassignments(c.reassignments(), out);
+            }
             case MovePartitions c -> {
                 out.putByte(MOVE_PARTITIONS);
                 BalanceFields.put(c, out);
@@ -347,6 +352,9 @@ public final class CommandCodec {
                             new ReassignPartitions(ClusterCommandFields.takeReassignments(in));
                     case RESIZE_PARTITIONS ->
                             new ResizePartitions(ClusterCommandFields.takeReassignments(in));
+                    case SET_REPLICATION_FACTOR ->
+                            new MetadataCommand.SetReplicationFactor(
+                                    ClusterCommandFields.takeReassignments(in));
                     case MOVE_PARTITIONS -> BalanceFields.takeMoves(in);
                     case UNPIN_PARTITIONS ->
                             new UnpinPartitions(ClusterCommandFields.takePartitions(in));

@@ -48,7 +48,8 @@ import java.util.zip.CRC32C;
  * A partition ends with a byte that says what follows: 1 its lost directory, 2 the eligible
  * replicas and the reported logs, 3 both. Below level 3 it is 0 or 1. From level 9 on, 4 is added
  * for a pinned partition and 8 if the goal of a move follows, and a broker ends with a byte that
- * says whether it is leaving.
+ * says whether it is leaving. From level 13 on, a partition's byte has 16 for a chosen replication
+ * factor, or 32 for an automatic one.
  *
  * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs, and a broker has one
  * more byte that says whether it is lost. The {@link LinkFields} come next, and from level 12 on
@@ -75,6 +76,7 @@ public final class ImageCodec {
     private static final int CANDIDATES = 2;
     private static final int PINNED = 4;
     private static final int MOVING = 8;
+    private static final int FACTOR_SHIFT = 4;
 
     private ImageCodec() {}
 
@@ -346,7 +348,8 @@ public final class ImageCodec {
                 (lost == null ? 0 : LOST_DIRECTORY)
                         | (candidates ? CANDIDATES : 0)
                         | (partition.origin().pinned() ? PINNED : 0)
-                        | (goal == null ? 0 : MOVING));
+                        | (goal == null ? 0 : MOVING)
+                        | (BalanceFields.numberOf(partition.origin().factor()) << FACTOR_SHIFT));
         if (lost != null) {
             out.putText(lost);
         }
@@ -376,9 +379,7 @@ public final class ImageCodec {
         List<Integer> adding = takeBrokers(in);
         List<Integer> removing = takeBrokers(in);
         int more = in.takeByte();
-        if ((more & ~(LOST_DIRECTORY | CANDIDATES | PINNED | MOVING)) != 0) {
-            throw in.damaged("a partition with unknown fields " + more);
-        }
+        AssignmentOrigin.Factor factor = BalanceFields.factor(more >>> FACTOR_SHIFT, in);
         boolean candidates = (more & CANDIDATES) != 0;
         return new PartitionImage(
                 index,
@@ -394,7 +395,8 @@ public final class ImageCodec {
                 candidates ? in.takeList(LOG_BYTES, () -> takeLog(in)) : List.of(),
                 new AssignmentOrigin(
                         (more & PINNED) != 0,
-                        (more & MOVING) != 0 ? BalanceFields.takeGoal(in) : null));
+                        (more & MOVING) != 0 ? BalanceFields.takeGoal(in) : null,
+                        factor));
     }
 
     private static List<Integer> takeBrokers(FieldReader in) {

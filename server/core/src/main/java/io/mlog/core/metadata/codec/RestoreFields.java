@@ -2,6 +2,7 @@ package io.mlog.core.metadata.codec;
 
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.RestoreState;
 
 /** The fields of a restore and its command, from metadata version 10 on. */
@@ -10,6 +11,9 @@ final class RestoreFields {
     private static final int TOPIC = 1;
     private static final int FINISH = 2;
     private static final int TAKE_OVER = 3;
+
+    /** From metadata version 13 on: a topic, after the origin of its replication factor. */
+    private static final int TOPIC_WITH_FACTOR = 4;
 
     private RestoreFields() {}
 
@@ -54,7 +58,12 @@ final class RestoreFields {
                 out.putList(begin.unused(), out::putTopicId);
             }
             case RestoreStep.Topic topic -> {
-                out.putByte(TOPIC);
+                if (topic.factor() == Factor.UNKNOWN) {
+                    out.putByte(TOPIC);
+                } else {
+                    out.putByte(TOPIC_WITH_FACTOR);
+                    out.putByte(BalanceFields.numberOf(topic.factor()));
+                }
                 out.putText(topic.name());
                 out.putTopicId(topic.id());
                 out.putInt(topic.replicas());
@@ -76,17 +85,22 @@ final class RestoreFields {
                             in.takeList(Integer.BYTES, in::takeText),
                             in.takeLong(),
                             in.takeList(2 * Long.BYTES, in::takeTopicId));
-            case TOPIC ->
-                    new RestoreStep.Topic(
-                            in.takeText(),
-                            in.takeTopicId(),
-                            in.takeInt(),
-                            in.takeTexts(),
-                            in.takeInt(),
-                            in.takeList(RemoteFields.LOG_BYTES, () -> RemoteFields.takeLog(in)));
+            case TOPIC -> takeTopic(Factor.UNKNOWN, in);
+            case TOPIC_WITH_FACTOR -> takeTopic(BalanceFields.factor(in.takeByte(), in), in);
             case FINISH -> new RestoreStep.Finish();
             case TAKE_OVER -> new RestoreStep.TakeOver();
             default -> throw in.damaged("an unknown step of a restore " + kind);
         };
+    }
+
+    private static RestoreStep takeTopic(Factor factor, FieldReader in) {
+        return new RestoreStep.Topic(
+                in.takeText(),
+                in.takeTopicId(),
+                in.takeInt(),
+                factor,
+                in.takeTexts(),
+                in.takeInt(),
+                in.takeList(RemoteFields.LOG_BYTES, () -> RemoteFields.takeLog(in)));
     }
 }

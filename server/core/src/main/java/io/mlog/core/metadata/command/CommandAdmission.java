@@ -28,6 +28,7 @@ public interface CommandAdmission {
                 || command instanceof MetadataCommand.CreatePartitions
                 || command instanceof MetadataCommand.ReassignPartitions
                 || command instanceof MetadataCommand.ResizePartitions
+                || command instanceof MetadataCommand.SetReplicationFactor
                 || command instanceof MetadataCommand.MovePartitions
                 || command instanceof MetadataCommand.SetTopicConfigs
                 || command instanceof MetadataCommand.ReplaceTopicConfigs

@@ -248,6 +248,16 @@ public sealed interface MetadataCommand {
     }
 
     /**
+     * As {@link ResizePartitions}, for a replication factor that a user has named: it no longer
+     * follows the cluster's size. From {@link MetadataLevel} 13 on.
+     */
+    record SetReplicationFactor(List<Reassignment> reassignments) implements MetadataCommand {
+        public SetReplicationFactor {
+            reassignments = List.copyOf(reassignments);
+        }
+    }
+
+    /**
      * Starts or cancels moves of the balancer. Each is a compare-and-set, so it cannot overwrite a
      * later change by an operator. The answer is {@link CommandResult.Outcome.PartitionResults} in
      * this order. From {@link MetadataLevel} 9 on.
@@ -262,7 +272,8 @@ public sealed interface MetadataCommand {
      * One move of the balancer.
      *
      * @param partitionEpoch the epoch on which the move was decided
-     * @param replicas as many as the partition has; empty to cancel the balancer's move
+     * @param replicas as many as the partition has, or more for {@link
+     *     BalanceGoal#REPLICATION_FACTOR}; empty to cancel the balancer's move
      */
     record PartitionMove(
             TopicIdPartition partition,

@@ -1,5 +1,6 @@
 package io.mlog.core.metadata.command;
 
+import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicId;
 import java.util.List;
@@ -28,6 +29,7 @@ public sealed interface RestoreStep {
      * Creates a topic together with its remote logs, so that no leader ever starts without them.
      *
      * @param replicas the replication factor in the source; lowered to the number of brokers
+     * @param factor who chose it; unknown below metadata version 13
      * @param leaderEpoch the first one of every partition
      * @param logs one for each partition; those of the largest topic fit into one command
      */
@@ -35,6 +37,7 @@ public sealed interface RestoreStep {
             String name,
             TopicId id,
             int replicas,
+            AssignmentOrigin.Factor factor,
             Map<String, String> configs,
             int leaderEpoch,
             List<RemoteLog> logs)

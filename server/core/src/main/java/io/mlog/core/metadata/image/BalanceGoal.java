@@ -4,6 +4,7 @@ package io.mlog.core.metadata.image;
 public enum BalanceGoal {
     REPLACE_OFFLINE("replace an offline broker"),
     DRAIN("drain a leaving broker"),
+    REPLICATION_FACTOR("add replicas"),
     RACKS("spread over racks"),
     DISK("relieve a full disk"),
     REPLICAS("even out replicas"),

@@ -104,6 +104,9 @@ public final class MetadataLevel {
     /** From this level on a link can authenticate with OAuth. */
     public static final int OAUTH_LINKS = 12;
 
+    /** From this level on the metadata records who chose a partition's replication factor. */
+    public static final int AUTOMATIC_REPLICAS = 13;
+
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;
 

@@ -122,6 +122,17 @@ public record PartitionImage(
                 other);
     }
 
+    /**
+     * The origin of this partition when it resumes with so many replicas. Nobody chose a
+     * replication factor that the loss of brokers has lowered.
+     */
+    public AssignmentOrigin originWith(int remainingReplicas, int metadataVersion) {
+        return metadataVersion >= MetadataLevel.AUTOMATIC_REPLICAS
+                        && remainingReplicas < targetReplicas().size()
+                ? AssignmentOrigin.AUTOMATIC
+                : origin.atRest();
+    }
+
     /** The replicas after the reassignment in progress. */
     public List<Integer> targetReplicas() {
         return removingReplicas.isEmpty()

@@ -60,6 +60,18 @@ public record TopicImage(
         return Math.min(configuredMinIsr().orElse(TopicConfigs.defaultMinIsr(replicas)), replicas);
     }
 
+    /**
+     * Whether a partition should grow from {@code present} to {@code possible} replicas. Short of
+     * {@code wanted}, it must then survive more broker failures. A second replica alone does not
+     * help: both must be in sync, so the failure of either broker stops the partition.
+     */
+    public boolean shouldGrow(int present, int possible, int wanted) {
+        return present < possible
+                && (possible == wanted
+                        || possible - minInsyncReplicas(possible)
+                                > present - minInsyncReplicas(present));
+    }
+
     /** The {@code min.insync.replicas} of the topic or the cluster; empty for a majority. */
     public OptionalInt configuredMinIsr() {
         String value = valueOf(TopicConfigs.MIN_INSYNC_REPLICAS);
