@@ -200,6 +200,8 @@ class ApplyTest {
         admin.createTopic("bad.wide", 3, 1, Map.of());
         admin.createTopic("bad.single");
         String before = export("bad.");
+        // Nobody chose the replication factor of bad.single, and a file must not make it explicit.
+        assertThat(before).containsOnlyOnce("replication-factor: 1");
 
         Ran ran =
                 apply(

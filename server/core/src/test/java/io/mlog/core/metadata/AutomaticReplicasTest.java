@@ -18,9 +18,6 @@ import io.mlog.core.metadata.command.MetadataCommand.SetReplicationFactor;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.BalanceGoal;
-import io.mlog.core.metadata.image.ClusterDefaults;
-import io.mlog.core.metadata.image.ConfigEdit;
-import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
@@ -55,17 +52,6 @@ final class AutomaticReplicasTest {
     private static void grow(BalancedCluster cluster, String racks) {
         cluster.add(racks);
         cluster.run(MINUTE_MS);
-    }
-
-    private static void setDefault(BalancedCluster cluster, int replicas) {
-        cluster.submit(
-                new MetadataCommand.SetConfigs(
-                        ConfigOwner.ALL_BROKERS,
-                        false,
-                        List.of(
-                                new ConfigEdit.Put(
-                                        ClusterDefaults.REPLICATION_FACTOR,
-                                        Integer.toString(replicas)))));
     }
 
     @Test
@@ -108,13 +94,13 @@ final class AutomaticReplicasTest {
     @Test
     void theFactorRisesWithTheClusterDefaultAndNeverFalls() {
         BalancedCluster cluster = single();
-        setDefault(cluster, 1);
+        cluster.setDefaultReplicas(1);
         grow(cluster, "--");
         assertThat(factors(cluster, "t")).containsExactly(1);
 
-        setDefault(cluster, 3);
+        cluster.setDefaultReplicas(3);
         cluster.run(MINUTE_MS);
-        setDefault(cluster, 2);
+        cluster.setDefaultReplicas(2);
         cluster.run(MINUTE_MS);
 
         assertThat(factors(cluster, "t")).containsExactly(3);

@@ -47,6 +47,9 @@ class BalancePlannerTest {
         Set<BalanceGoal> seen = EnumSet.noneOf(BalanceGoal.class);
         for (int seed = 0; seed < SEEDS; seed++) {
             BalancedCluster cluster = randomCluster(new Random(seed));
+            cluster.setDefaultReplicas(1 + seed % 3);
+            cluster.withTopic("growing", 1 + seed % 5, MetadataCommand.DEFAULT);
+            cluster.setDefaultReplicas(3);
             int rounds = 0;
             // One goal after the other, to see what each does to the earlier ones.
             for (BalanceGoal goal : BalanceGoal.values()) {
@@ -210,6 +213,7 @@ class BalancePlannerTest {
         return List.of(
                 replicasOn(cluster, broker -> broker.fenced() && !broker.leaving()),
                 replicasOn(cluster, BrokerImage::leaving),
+                -replicasOn(cluster, _ -> true),
                 cluster.partitions().stream()
                         .mapToLong(each ->
                                 squares(

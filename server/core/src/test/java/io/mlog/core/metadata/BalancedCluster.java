@@ -13,6 +13,9 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.MovePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.PartitionMove;
+import io.mlog.core.metadata.image.ClusterDefaults;
+import io.mlog.core.metadata.image.ConfigEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.PreferredLeaders;
@@ -95,6 +98,17 @@ final class BalancedCluster {
     BalancedCluster withTopic(String name, int partitions, int replicas) {
         commands.done(commands.topic(name, partitions, replicas));
         return this;
+    }
+
+    void setDefaultReplicas(int replicas) {
+        submit(
+                new MetadataCommand.SetConfigs(
+                        ConfigOwner.ALL_BROKERS,
+                        false,
+                        List.of(
+                                new ConfigEdit.Put(
+                                        ClusterDefaults.REPLICATION_FACTOR,
+                                        Integer.toString(replicas)))));
     }
 
     MetadataImage image() {

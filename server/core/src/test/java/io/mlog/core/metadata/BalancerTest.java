@@ -16,6 +16,7 @@ import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataCommand.ResizePartitions;
 import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -498,7 +499,8 @@ class BalancerTest {
         assertThat(cluster.partitions())
                 .allSatisfy(each -> {
                     assertThat(each.replicas()).hasSize(3).startsWith(1, 2).doesNotContain(3);
-                    assertThat(each.origin()).isEqualTo(AssignmentOrigin.OPERATOR);
+                    assertThat(each.origin())
+                            .isEqualTo(AssignmentOrigin.OPERATOR.with(Factor.CHOSEN));
                 });
 
         cluster.commands.unfence(3);

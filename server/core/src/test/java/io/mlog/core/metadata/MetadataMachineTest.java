@@ -17,6 +17,8 @@ import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.command.MetadataCommand.ReplaceTopicConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.Retired;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
+import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -44,8 +46,9 @@ class MetadataMachineTest {
         assertThat(topic.partitions())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 3)
-                                .mapToObj(
-                                        i -> new PartitionImage(i, List.of(1), List.of(1), 1, 0, 0))
+                                .mapToObj(i ->
+                                        new PartitionImage(i, List.of(1), List.of(1), 1, 0, 0)
+                                                .withOrigin(AssignmentOrigin.AUTOMATIC, 0))
                                 .toList());
         assertThat(cluster.image().topic(topic.id())).contains(topic);
     }
@@ -136,7 +139,9 @@ class MetadataMachineTest {
         assertThat(id).isEqualTo(1);
         assertThat(cluster.image().broker("node-1").orElseThrow().bootEpoch()).isEqualTo(2);
         assertThat(cluster.image().partition(ORDERS_0))
-                .contains(new PartitionImage(0, List.of(1), List.of(1), 1, 2, 2));
+                .contains(
+                        new PartitionImage(0, List.of(1), List.of(1), 1, 2, 2)
+                                .withOrigin(AssignmentOrigin.CLUSTER.with(Factor.CHOSEN), 2));
     }
 
     @Test

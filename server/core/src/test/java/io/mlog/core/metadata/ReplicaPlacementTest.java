@@ -6,6 +6,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.CreateCluster;
 import io.mlog.core.metadata.command.MetadataCommand.CreatePartitions;
 import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import java.util.HashSet;
@@ -205,8 +206,8 @@ class ReplicaPlacementTest {
         assertThat(cluster.topic("t").partitions())
                 .containsExactly(
                         new PartitionImage(0, List.of(3, 1), List.of(3, 1), 3, 0, 0)
-                                .withOrigin(AssignmentOrigin.OPERATOR, 0),
+                                .withOrigin(AssignmentOrigin.OPERATOR.with(Factor.CHOSEN), 0),
                         new PartitionImage(1, List.of(2, 3), List.of(2, 3), 2, 0, 0)
-                                .withOrigin(AssignmentOrigin.OPERATOR, 0));
+                                .withOrigin(AssignmentOrigin.OPERATOR.with(Factor.CHOSEN), 0));
     }
 }
