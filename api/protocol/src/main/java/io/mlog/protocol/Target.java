@@ -20,6 +20,7 @@ record Target(OptionalInt partition, Acks acks, int timeoutMs, Optional<Producer
 
     void write(JsonWriter out) throws IOException {
         out.optional("partition", partition);
+        // Always written, because a broker of release 0.4.0 reads a missing value as 1.
         out.number(
                 "acks",
                 switch (acks) {
@@ -36,7 +37,7 @@ record Target(OptionalInt partition, Acks acks, int timeoutMs, Optional<Producer
     /** The fields while they are read. */
     static final class Fields {
         private OptionalInt partition = OptionalInt.empty();
-        private Acks acks = Acks.LEADER;
+        private Acks acks = Acks.ALL;
         private int timeoutMs = Produce.DEFAULT_TIMEOUT_MS;
         private final ProducerStamp.Fields stamp = new ProducerStamp.Fields();
 

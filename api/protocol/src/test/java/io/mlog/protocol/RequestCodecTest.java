@@ -66,6 +66,20 @@ class RequestCodecTest {
         assertThat(refused.error().message()).contains("'topic'");
     }
 
+    /** The encoded request names the value, because a broker of release 0.4.0 defaults to 1. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "\"type\":\"Produce\",\"text\":\"a\"",
+                "\"type\":\"ProduceBatch\",\"texts\":[\"a\"]"
+            })
+    void aRequestWithoutAcksWaitsForAllInSyncReplicas(String fields) throws Exception {
+        assertThat(WireFormatTest.encodeAgain("{\"id\":1,\"topic\":\"t\"," + fields + "}"))
+                .contains("\"acks\":2");
+    }
+
     @Test
     void acksOtherThan012AreRefusedWithTheirOwnCode() {
         assertThat(

@@ -42,7 +42,7 @@ class GuessedCommandsTest {
             mlog topic alter orders --partitions 4 => 4 partitions
             echo one | mlog produce logs => 1 record sent, 1 acknowledged (acks=all)
             echo k:two | mlog topic produce logs -K : -H a=b -z gzip -p 0 => acks=all
-            echo three | mlog producer connect --addrs $B --topic logs => acks=leader
+            echo three | mlog producer connect --addrs $B --topic logs => acks=all
             mlog consume logs -n 1 => one
             mlog consume -b $B -t logs -o beginning -e -f '%k=%s %h;' => k=two a=b;
             mlog consume --topic logs --group readers --from-beginning --max-messages 3 => three

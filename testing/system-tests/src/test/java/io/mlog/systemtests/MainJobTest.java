@@ -165,15 +165,7 @@ class MainJobTest {
     }
 
     private Launch producer() {
-        return Launch.bin(
-                "producer",
-                "connect",
-                "--addrs",
-                broker.address(),
-                "--topic",
-                topic,
-                "--acks",
-                "all");
+        return Launch.bin("producer", "connect", "--addrs", broker.address(), "--topic", topic);
     }
 
     private Launch consumer(String id, int most) {

@@ -55,8 +55,8 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             description =
                     "When a record counts as written: none (0) does not wait, leader (1) waits"
                             + " for the leader's append, all (-1 or 2) waits for every in-sync replica."
-                            + " Default: all for 'mlog produce', leader for 'mlog producer connect'.")
-    private Acks acks;
+                            + " Default: all.")
+    private Acks acks = Acks.ALL;
 
     @Option(
             names = "--partition",
@@ -77,11 +77,9 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
 
     /**
      * @param name of the command in error messages
-     * @param acks the default
      */
-    AbstractProduceCommand(String name, Acks acks) {
+    AbstractProduceCommand(String name) {
         this.name = name;
-        this.acks = acks;
     }
 
     /** The compression of stored batches. */

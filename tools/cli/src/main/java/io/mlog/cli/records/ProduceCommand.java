@@ -1,9 +1,8 @@
 package io.mlog.cli.records;
 
-import io.mlog.model.Acks;
 import picocli.CommandLine.Command;
 
-/** Produces with {@code acks=all} by default. */
+/** Produces the lines of standard input. */
 @Command(
         name = "produce",
         description = {
@@ -28,6 +27,6 @@ import picocli.CommandLine.Command;
         })
 public final class ProduceCommand extends AbstractProduceCommand {
     ProduceCommand() {
-        super("mlog produce", Acks.ALL);
+        super("mlog produce");
     }
 }
