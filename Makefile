@@ -88,11 +88,11 @@ cluster-up: package-files ## start three brokers in Docker on ports 9094, 9097 a
 	@bin/await-ready 120 $(CLUSTER_ADDRS)
 	@echo "three brokers are ready on $(CLUSTER_ADDRS); run 'make cluster-logs' to see their logs"
 
-cluster-down: ## stop the Docker cluster and delete its data
-	@$(COMPOSE) down --volumes
+cluster-down: ## stop the Docker cluster and keep its data
+	@$(COMPOSE) down
 
 cluster-restart: ## delete the Docker cluster's data and start it again
-	@$(MAKE) --no-print-directory cluster-down
+	@$(COMPOSE) down --volumes
 	@$(MAKE) --no-print-directory cluster-up
 
 cluster-logs: ## follow the logs of the Docker cluster

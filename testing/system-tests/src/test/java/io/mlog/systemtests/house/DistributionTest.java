@@ -279,7 +279,7 @@ class DistributionTest {
                         compose + "logs --follow",
                         compose + "down --volumes",
                         compose + "up --build --detach",
-                        compose + "down --volumes");
+                        compose + "down");
     }
 
     @Test
