@@ -5,9 +5,21 @@ import io.mlog.storage.file.HeldLockException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
-/** Creates a data directory if it is missing, and locks it against other brokers. */
+/**
+ * Creates a data directory if it is missing, denies other local users access to it, and locks it
+ * against other brokers.
+ */
 final class DirectoryLock {
+    /** The entries that releases up to 0.4.0 created with permissions for other users. */
+    private static final Pattern OWN_ENTRY =
+            Pattern.compile(
+                    "(.+-\\d+|identity|boot-epoch|clean-stop|logs-synced|recovery-point"
+                            + "|high-watermarks|cleaner-offsets|deferred-logs|raft|secrets"
+                            + "|remote-cache|journal|all-kafka-variables|lost-records)"
+                            + "(\\.[a-z].*)?|.+\\.unknown\\.\\d+");
+
     private DirectoryLock() {}
 
     /**
@@ -18,6 +30,9 @@ final class DirectoryLock {
     static Closeable take(FileStore store, Path root) throws IOException {
         try {
             store.createDirectoriesDurably(root);
+            store.restrictAccess(
+                    root,
+                    entry -> OWN_ENTRY.matcher(String.valueOf(entry.getFileName())).matches());
             return store.lock(root.resolve(DataDirectory.LOCK));
         } catch (HeldLockException e) {
             throw new IOException(

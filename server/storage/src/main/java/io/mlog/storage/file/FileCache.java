@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * A store that keeps a bounded number of descriptors for any number of segment files (decision 41).
@@ -128,6 +129,11 @@ public final class FileCache implements FileStore {
     @Override
     public void createDirectories(Path directory) throws IOException {
         store.createDirectories(directory);
+    }
+
+    @Override
+    public void restrictAccess(Path directory, Predicate<Path> isOwn) {
+        store.restrictAccess(directory, isOwn);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Every access of this module to a disk. {@link RealFileStore} uses the operating system; the disk
@@ -102,6 +103,15 @@ public interface FileStore {
             syncDirectory(parent);
         }
     }
+
+    /**
+     * Denies other local users access to the existing files in a directory. New files never permit
+     * that access. If the directory is shared with other programs or belongs to another user, its
+     * own mode stays, and the modes of mlog's entries change instead. A failure is only logged.
+     *
+     * @param isOwn whether an entry of the directory is one of mlog's
+     */
+    default void restrictAccess(Path directory, Predicate<Path> isOwn) {}
 
     /** Renames a file or directory in one step; an existing file of the new name is replaced. */
     void rename(Path from, Path to) throws IOException;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,7 @@ public final class RealFileStore implements FileStore {
             case READ -> FileChannel.open(file, READ);
             case WRITE -> FileChannel.open(file, WRITE);
             case WRITE_BLOCKS -> DirectIo.openIfSupported(file);
-            case CREATE -> FileChannel.open(file, CREATE);
+            case CREATE -> FileChannel.open(file, CREATE, FileModes.ofNewFile(file));
         };
     }
 
@@ -126,10 +127,15 @@ public final class RealFileStore implements FileStore {
     @Override
     public void createDirectories(Path directory) throws IOException {
         try {
-            Files.createDirectories(directory);
+            Files.createDirectories(directory, FileModes.ofNewDirectory(directory));
         } catch (IOException e) {
             throw RealStoreFile.named(directory, 1, e);
         }
+    }
+
+    @Override
+    public void restrictAccess(Path directory, Predicate<Path> isOwn) {
+        FileModes.restrict(this, directory, isOwn);
     }
 
     @Override
@@ -225,9 +231,11 @@ public final class RealFileStore implements FileStore {
         FileChannel channel =
                 FileChannel.open(
                         file,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.CREATE);
+                        Set.of(
+                                StandardOpenOption.READ,
+                                StandardOpenOption.WRITE,
+                                StandardOpenOption.CREATE),
+                        FileModes.ofNewFile(file));
         try {
             held(file, channel, channel.tryLock());
             String self = "process " + ProcessHandle.current().pid();

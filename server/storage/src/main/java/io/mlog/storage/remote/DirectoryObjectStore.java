@@ -53,6 +53,13 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
+    /** Denies other local users access to the objects that earlier releases have written. */
+    public void restrictAccess() {
+        // The root has one directory for each cluster ID.
+        files.restrictAccess(
+                root, entry -> String.valueOf(entry.getFileName()).matches("[\\w-]{22}"));
+    }
+
     @Override
     public void put(String key, Content content) throws IOException {
         try {

@@ -71,7 +71,7 @@ public final class BrokerTiering {
         DiskSpace space = directory.diskSpace();
         Optional<String> self = Optional.of(config.node().nodeId());
         return new TieringContext(
-                () -> ObjectStores.open(config.settings(), new RealFileStore()),
+                () -> ObjectStores.openForBroker(config.settings(), new RealFileStore()),
                 broker.hosted(),
                 () -> broker.log().leadership().leaderNodeId().equals(self),
                 threads(broker.workers()),

@@ -24,6 +24,18 @@ public final class ObjectStores {
         return open(url, settings, files);
     }
 
+    /**
+     * Opens {@code remote-store} for the broker that writes to it, and restricts access to a
+     * directory. A command must not do that, because it may run as another user than the broker.
+     */
+    static ObjectStore openForBroker(SettingValues settings, FileStore files) throws IOException {
+        ObjectStore store = open(settings, files);
+        if (store instanceof DirectoryObjectStore directory) {
+            directory.restrictAccess();
+        }
+        return store;
+    }
+
     /** Opens another store with the endpoint, the region and the credentials of the settings. */
     public static ObjectStore open(StoreUrl url, SettingValues settings, FileStore files)
             throws IOException {
