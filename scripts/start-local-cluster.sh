@@ -2,15 +2,17 @@
 # Starts a cluster of three brokers on this machine and waits until all are ready. If the cluster is partly running,
 # starts only the brokers that have stopped.
 #
-#   LOCAL_CLUSTER_DIR   directory for data and logs (default /tmp/mlog): node1, node2, node3, node1.log, …; the previous
-#                       run's log is node1.log.1, and the file addrs lists the brokers' addresses
+#   LOCAL_CLUSTER_DIR   directory for data and logs (default: that of mlog server, such as ~/.local/share/mlog): node1,
+#                       node2, node3, node1.log, …; the previous run's log is node1.log.1, and the file addrs lists the
+#                       brokers' addresses
 #   LOCAL_CLUSTER_PORT  first of nine consecutive ports, three per broker (default 9092, or 9192, 9292, … if one of
 #                       the nine is in use)
 #   LOCAL_CLUSTER_HOST  listen address (default 127.0.0.1); on any other address, a new cluster needs MLOG_INSECURE=true
 #
 # Arguments such as --log-level are passed to every broker. Stop the cluster with scripts/stop-local-cluster.sh.
 home=$(CDPATH= cd -- "$(dirname -- "$0")/.." && pwd)
-dir=${LOCAL_CLUSTER_DIR:-/tmp/mlog}
+dir=${LOCAL_CLUSTER_DIR:-$("$home/bin/mlog" cluster local-directory --move)} || exit 1
+export LOCAL_CLUSTER_DIR=$dir
 host=${LOCAL_CLUSTER_HOST:-127.0.0.1}
 nodes='1 2 3'
 patience=60
@@ -46,7 +48,15 @@ say_and_stop() {
   exit 1
 }
 
+umask o-rwx # The logs can quote records.
 mkdir -p "$dir" || exit 1
+# A PID file outlives a restart of the machine, after which its number can belong to another process.
+for file in "$dir"/node*.pid; do
+  case $(ps -ww -o args= -p "$(cat "$file" 2>/dev/null)" 2>/dev/null) in
+    '' | *' --node-id node-'*) ;;
+    *) rm -f "$file" ;;
+  esac
+done
 missing=
 for n in $nodes; do
   alive "$n" || missing="$missing $n"

@@ -166,7 +166,12 @@ public final class LiveConfig {
         } else if (!setting.is(Trait.STORED) && atStart.sourceOf(setting) != Source.DEFAULT) {
             layers.add(new Layer(atStart.textOf(setting), atStart.sourceOf(setting)));
         }
-        layers.add(new Layer(setting.defaultText(), Source.DEFAULT));
+        // The default of data-dir depends on the user, so the setting has no text for it.
+        Optional<String> computed =
+                atStart.sourceOf(setting) == Source.DEFAULT
+                        ? atStart.textOf(setting)
+                        : Optional.empty();
+        layers.add(new Layer(setting.defaultText().or(() -> computed), Source.DEFAULT));
         return layers;
     }
 }

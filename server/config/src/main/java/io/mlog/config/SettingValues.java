@@ -65,7 +65,8 @@ public final class SettingValues {
      * Resolves the settings.
      *
      * @param flags the words of the command line
-     * @param environment the process's variables; only those that begin with {@code MLOG_} are read
+     * @param environment the process's variables; those that begin with {@code MLOG_} are settings,
+     *     and those that name the user's directories determine the default of {@code data-dir}
      * @param file the configuration file's entries
      * @throws ConfigRefusedException for an unknown name or a value that is not allowed
      */
@@ -80,6 +81,13 @@ public final class SettingValues {
                             .or(() -> fromFile(setting, file));
             found.ifPresent(value -> given.put(setting.name(), value));
         }
+        given.putIfAbsent(
+                Settings.DATA_DIR.name(),
+                given(
+                        Settings.DATA_DIR,
+                        DefaultDataDirectory.of(environment),
+                        Source.DEFAULT,
+                        "its default"));
         checkAll(given);
         List<String> warnings = new ArrayList<>(variables.warnings());
         warnings.addAll(quotedSecrets(given));

@@ -87,8 +87,8 @@ public final class Settings {
             new Setting<>(
                     "data-dir",
                     new ValueKind.Directory(),
-                    Optional.of("/tmp/mlog"),
-                    "Directory for all of the broker's data. Only one broker can use it at a time.");
+                    Optional.empty(),
+                    "Directory for all of the broker's data. Only one broker can use it at a time. Defaults to mlog in the user's data directory, such as ~/.local/share/mlog.");
     public static final Setting<String> NODE_ID =
             new Setting<>(
                     "node-id",

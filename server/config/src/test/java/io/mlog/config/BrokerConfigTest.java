@@ -21,9 +21,23 @@ final class BrokerConfigTest {
         BrokerConfig config = BrokerConfig.ofFlags();
         assertThat(config.network().clientAddress()).hasToString("127.0.0.1:9094");
         assertThat(config.network().advertisedClientAddress()).isEmpty();
-        assertThat(config.storage().dataDir()).isEqualTo(Path.of("/tmp/mlog"));
+        assertThat(config.storage().dataDir())
+                .startsWithRaw(Path.of(System.getProperty("user.home")))
+                .hasFileName("mlog");
         assertThat(config.storage().flush()).isEqualTo(Durability.GROUP);
         assertThat(config.node().nodeId()).isEqualTo("node-1");
+    }
+
+    @Test
+    void theDefaultDataDirectoryIsListedAsADefault() {
+        BrokerConfig config = BrokerConfig.read(List.of(), Map.of("HOME", "/home/ann"));
+
+        assertThat(config.storage().dataDir()).startsWithRaw(Path.of("/home/ann"));
+        assertThat(new LiveConfig(config).layers(Settings.DATA_DIR))
+                .containsExactly(
+                        new LiveConfig.Layer(
+                                config.settings().textOf(Settings.DATA_DIR),
+                                SettingValues.Source.DEFAULT));
     }
 
     @Test

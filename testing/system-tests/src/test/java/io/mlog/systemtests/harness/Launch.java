@@ -131,6 +131,16 @@ public record Launch(
         return new Launch(command, more, stdin, stdout);
     }
 
+    /**
+     * The same for a user with this home directory. Required for every start without a data
+     * directory, which would otherwise use the developer's data, and move the real /tmp/mlog.
+     */
+    public Launch inHome(Path home, Path formerDataDir) {
+        return env("HOME", home.toString())
+                .env("XDG_DATA_HOME", "")
+                .env("MLOG_JVM_OPTS", JVM_OPTIONS + " -Dmlog.formerDataDir=" + formerDataDir);
+    }
+
     /** The same, reading this file. */
     public Launch from(Path file) {
         return new Launch(command, environment, Optional.of(file), stdout);

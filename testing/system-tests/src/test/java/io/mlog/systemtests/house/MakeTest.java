@@ -10,6 +10,7 @@ import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -162,16 +163,26 @@ class MakeTest {
         Map<String, String> where =
                 Map.of(
                         "LOCAL_CLUSTER_DIR",
-                        folder.resolve("cluster").toString(),
+                        "",
                         "LOCAL_CLUSTER_PORT",
                         Integer.toString(Ports.firstOfFree(9)));
-        Ran started = Commands.run(Duration.ofSeconds(100), in(where, "local-cluster-start"));
-        Ran stopped = make(in(where, "local-cluster-stop"));
+        Path home = folder.resolve("a home");
+        Path former = folder.resolve("former");
+        Ran started =
+                Commands.run(
+                        Duration.ofSeconds(100),
+                        in(where, "local-cluster-start").inHome(home, former));
+        Ran stopped = make(in(where, "local-cluster-stop").inHome(home, former));
         assertThat(started.exit()).as(started.err()).isZero();
         assertThat(started.out()).contains("three brokers are ready");
         assertThat(stopped.out()).contains("stopped 3 brokers");
-        try (var files = Files.list(folder.resolve("cluster"))) {
-            assertThat(files).noneMatch(file -> file.toString().endsWith(".pid"));
+        try (var files = Files.walk(home)) {
+            assertThat(files)
+                    .anyMatch(file -> file.endsWith("mlog/node3/identity"))
+                    .noneMatch(file -> file.toString().endsWith(".pid"))
+                    .allSatisfy(file ->
+                            assertThat(Files.getPosixFilePermissions(file))
+                                    .doesNotContain(PosixFilePermission.OTHERS_READ));
         }
     }
 

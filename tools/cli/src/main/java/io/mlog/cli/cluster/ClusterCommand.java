@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.server.LocalDirectoryCommand;
 import io.mlog.cli.terminal.CommandTree;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
@@ -45,6 +46,7 @@ public final class ClusterCommand implements Callable<Integer> {
                 CommandTree.of(BalanceCommand.class),
                 CommandTree.of(FinishUpgradeCommand.class),
                 CommandTree.of(LeaveCommand.class),
+                CommandTree.of(LocalDirectoryCommand.class),
                 CommandTree.of(RecoverCommand.class),
                 CommandTree.of(RestoreCommand.class),
                 CommandTree.of(ScrubCommand.class),

@@ -17,7 +17,7 @@ public record ImageDirectory(Path path) {
     private static final String MARK = "all-kafka-variables";
 
     /** A rejected start leaves an identity behind, so only a metadata log or a partition counts. */
-    boolean hasData() {
+    public boolean hasData() {
         if (Files.exists(path.resolve("raft"))) {
             return true;
         }

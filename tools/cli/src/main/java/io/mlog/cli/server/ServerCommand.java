@@ -12,7 +12,10 @@ import io.mlog.cli.terminal.ProcessAge;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.SettingValues;
+import io.mlog.config.Settings;
 import io.mlog.services.http.Frontends;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
@@ -110,6 +113,14 @@ public final class ServerCommand implements Callable<Integer> {
         memory.warning().ifPresent(log::warn);
         memory.limitNettysPool();
         Path dataDir = config.storage().dataDir();
+        if (config.settings().sourceOf(Settings.DATA_DIR) == SettingValues.Source.DEFAULT) {
+            try {
+                DataDirectoryMove.to(dataDir).run(log::info);
+            } catch (IOException e) {
+                System.err.println("mlog server: " + Failure.describe(e));
+                return 1;
+            }
+        }
         StartScreen.temporaryDataDirectory(dataDir).ifPresent(log::warn);
         Optional<Path> others = FileOwner.ofAnother(dataDir);
         if (others.isPresent()) {

@@ -4,6 +4,7 @@ import io.mlog.storage.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,6 +35,15 @@ public final class FileOwner {
         } catch (IOException | UncheckedIOException e) {
             // Whatever else is wrong with the directory, the start tells.
             return Optional.empty();
+        }
+    }
+
+    /** Whether the file exists and belongs to this process's user. A link is not followed. */
+    public static boolean isOwn(Path file) {
+        try {
+            return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(self());
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
         }
     }
 
