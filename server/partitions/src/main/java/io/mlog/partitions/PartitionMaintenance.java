@@ -151,9 +151,11 @@ public final class PartitionMaintenance implements FlushTarget {
         PartitionSettings now = replica.settings();
         long nowMs = replica.nowMs();
         long deletionMs = deletionMs();
+        long stampMs = replica.context().deletionClock().stampMs(nowMs);
         replica.locked(() -> {
             if (mayChangeLog()) {
                 replica.producers().expire(nowMs);
+                replica.log().redateFutureSegments(stampMs, replica.highWatermark().value());
                 dropped[0] =
                         replica.log()
                                 .deleteExpired(

@@ -85,6 +85,27 @@ final class DeletionTimeTest extends ThreeReplicas {
     }
 
     @Test
+    void recordsOfAFastClockExpireAfterItsCorrectionAlthoughTheBrokerRestarts() {
+        long nowMs = 1_800_000_000_000L;
+        time.pass(nowMs + 365 * DAY_MS - time.millis());
+        configure(Map.of("retention.ms", "60000"));
+        assertThat(produceWithTimestamp(time.millis())).isEqualTo(ErrorCode.NONE);
+        leader.partition.log().flush();
+        time.pass(-365 * DAY_MS);
+        assertThat(leader.partition.maintenance().clean()).isZero();
+        leader.partition.log().flush();
+
+        time.pass(60_000);
+        leader.crash(Crash.PROCESS);
+        leader.image(1, 2, 2, 1, 1);
+        configure(Map.of("retention.ms", "60000"));
+        assertThat(leader.partition.maintenance().clean()).isZero();
+
+        time.pass(1);
+        assertThat(leader.partition.maintenance().clean()).isOne();
+    }
+
+    @Test
     void aSlowFollowerKeepsTheLaterTimeAcrossATruncationAndARestart() {
         second.peerAheadMs = DAY_MS;
         lead(1, 2);

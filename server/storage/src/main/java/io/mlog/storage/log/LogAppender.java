@@ -130,7 +130,11 @@ final class LogAppender {
         boolean tooLarge =
                 (long) end.position() + bytes > segmentBytes() || active.transactions().isFull();
         boolean offsetOverflows = endOffset - active.baseOffset() > Integer.MAX_VALUE;
-        if (end.position() > 0 && (tooLarge || offsetOverflows || isTooOld(active, nowMs))) {
+        if (end.position() > 0
+                && (tooLarge
+                        || offsetOverflows
+                        || isTooOld(active, nowMs)
+                        || beganInFuture(active, nowMs))) {
             rollActive();
         }
         return log.segments().active();
@@ -142,6 +146,11 @@ final class LogAppender {
         long ageMs = nowMs - active.firstAppendMs();
         return ageMs >= config.segmentMs(jitterSeed)
                 && (!log.context().largeSegments().get() || ageMs >= LogConfig.DEFAULT.segmentMs());
+    }
+
+    /** A segment that a fast clock has begun would not reach {@code segment.ms} in time. */
+    private static boolean beganInFuture(Segment active, long nowMs) {
+        return active.firstAppendMs() > nowMs + Retention.FUTURE_MS;
     }
 
     private int segmentBytes() {

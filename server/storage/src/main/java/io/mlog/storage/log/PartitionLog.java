@@ -369,6 +369,18 @@ public final class PartitionLog {
         return retention.deleteExpired(limits, nowMs, uptimeMs);
     }
 
+    /**
+     * Makes the segments that a fast clock has dated age from {@code nowMs}, also after a restart.
+     * Rolls the active segment if it is one of them.
+     *
+     * @param nowMs the latest time that may be the true one
+     * @param limitOffset the high watermark
+     */
+    public void redateFutureSegments(long nowMs, long limitOffset) {
+        log.health().check();
+        retention.redateFutureSegments(nowMs, limitOffset);
+    }
+
     /** The offset below which {@link #deleteExpired} would drop closed segments. */
     public long expiredEnd(RetentionLimits limits, long nowMs, long uptimeMs) {
         return retention.expiredEnd(limits, nowMs, uptimeMs);

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
 
+    /** A smaller error of a segment's time delays its deletion too little to be corrected. */
+    static final long FUTURE_MS = 3_600_000;
+
     private final LogState log;
     private final LogAppender appender;
     private final LogTruncator truncator;
@@ -30,6 +33,10 @@ final class Retention {
 
     /** See {@link PartitionLog#deleteExpired}. */
     int deleteExpired(RetentionLimits limits, long nowMs, long uptimeMs) {
+        for (Segment segment : log.segments().list()) {
+            // Segments that are later than nowMs must all age at once, not one after the other.
+            var _ = segment.ageMs(nowMs, uptimeMs);
+        }
         Segment active = log.segments().active();
         boolean due =
                 limits.isOverAge(active.ageMs(nowMs, uptimeMs))
@@ -49,6 +56,26 @@ final class Retention {
             log.startAt(start);
         }
         return truncator.dropBelowStart();
+    }
+
+    /** See {@link PartitionLog#redateFutureSegments}. */
+    void redateFutureSegments(long nowMs, long limitOffset) {
+        long futureMs = nowMs + FUTURE_MS;
+        Segment active = log.segments().active();
+        if (isCommitted(active, limitOffset) && isAfter(active, futureMs)) {
+            rollUnlessFull();
+        }
+        Segment[] segments = log.segments().list();
+        for (int at = 0; at < segments.length - 1; at++) {
+            if (isAfter(segments[at], futureMs)) {
+                segments[at].redate(nowMs);
+            }
+        }
+    }
+
+    /** Only a timestamp can restore the age if the clock turns out to be slow. */
+    private static boolean isAfter(Segment segment, long timeMs) {
+        return segment.lastAppendMs() > timeMs && segment.maxTimestamp() > timeMs;
     }
 
     /** See {@link PartitionLog#expiredEnd}. */

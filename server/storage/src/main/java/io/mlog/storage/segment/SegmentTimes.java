@@ -100,14 +100,16 @@ final class SegmentTimes {
         if (maxTimestamp > lastAppendMs + CLOCK_SKEW_MS && maxTimestamp <= nowMs + CLOCK_SKEW_MS) {
             newestMs = maxTimestamp; // The time of the append may come from a slow clock.
         }
-        if (newestMs <= nowMs) {
-            aheadSinceMs = NONE;
-            return nowMs - newestMs;
+        long sinceMs = aheadSinceMs;
+        if (sinceMs == NONE) {
+            if (newestMs <= nowMs) {
+                return nowMs - newestMs;
+            }
+            sinceMs = uptimeMs;
+            aheadSinceMs = sinceMs;
         }
-        if (aheadSinceMs == NONE) {
-            aheadSinceMs = uptimeMs;
-        }
-        return uptimeMs - aheadSinceMs;
+        // The running time still counts after a time that lags has reached the records.
+        return Math.max(uptimeMs - sinceMs, nowMs - newestMs);
     }
 
     private static long read(StoreFile file) {

@@ -340,6 +340,35 @@ class TruncateAndRetainTest {
         }
     }
 
+    /** Otherwise the disk would fill while the time for deletions lags. */
+    @Test
+    void allSegmentsAfterALaggingTimeAgeTogetherAlsoWhenThatTimeReachesThem() throws IOException {
+        try (Disk disk = Disk.small()) {
+            for (int i = 0; i < 30; i++) {
+                disk.log.append(Batches.batch(12_000, Disk.value(i)), 0, 12_000);
+            }
+            RetentionLimits limits = new RetentionLimits(5_000, -1, 30);
+
+            assertThat(disk.log.deleteExpired(limits, 10_000, 70_000)).isZero();
+            assertThat(disk.log.deleteExpired(limits, 15_000, 75_000)).isZero();
+            assertThat(disk.log.deleteExpired(limits, 15_001, 75_001)).isGreaterThan(2);
+            assertThat(disk.readAll()).isEmpty();
+        }
+    }
+
+    @Test
+    void anAppendAfterTheCorrectionOfAFastClockBeginsASegment() throws IOException {
+        try (Disk disk = Disk.small()) {
+            long now = 1_700_000_000_000L;
+            disk.log.append(Batches.batch(2 * now, "fast"), 0, 2 * now);
+            disk.log.append(Batches.batch(now, "a"), 0, now);
+            disk.log.append(Batches.batch(now, "b"), 0, now);
+
+            assertThat(disk.log.deleteExpired(new RetentionLimits(-1, 0, 3), now, 0)).isOne();
+            assertThat(disk.readAll()).containsExactly("1=a", "2=b");
+        }
+    }
+
     @Test
     void aQuietLogClosesItsSegmentWhenItsTimeHasComeAlsoAfterARestart() throws IOException {
         try (Disk disk = Disk.with(new LogConfig(1000, 10_000, 100, 100_000))) {
