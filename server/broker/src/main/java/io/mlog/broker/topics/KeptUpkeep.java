@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.core.kept.KeptAges;
 import io.mlog.core.kept.KeptExpiry;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
@@ -30,6 +31,7 @@ public final class KeptUpkeep implements Feature {
 
     private final FeatureContext broker;
     private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
+    private final KeptAges ages = new KeptAges();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
 
@@ -52,11 +54,14 @@ public final class KeptUpkeep implements Feature {
         }
         MetadataImage image = broker.log().image();
         long nowMs = broker.clock().millis();
+        long uptimeMs = broker.timer().nowMs();
+        ages.note(image.kept().topics().values(), uptimeMs);
         KeptExpiry round =
                 KeptExpiry.of(
                         image,
                         broker.clock().stampMs(nowMs),
                         broker.clock().limit(nowMs),
+                        kept -> ages.minAgeMs(kept, uptimeMs),
                         roomBytes(image),
                         MetadataFootprint::keptBytes);
         if (!round.expired().isEmpty()) {

@@ -31,12 +31,14 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
      *
      * @param nowMs dates new entries
      * @param limitMs the time by which entries expire
+     * @param minAgeMs the age that an entry has at least, whatever its date is
      * @param roomBytes the heap that all entries may use
      */
     public static KeptExpiry of(
             MetadataImage image,
             long nowMs,
             long limitMs,
+            ToLongFunction<KeptTopic> minAgeMs,
             long roomBytes,
             ToLongFunction<KeptTopic> heapBytes) {
         long windowMs = KeptImage.windowMs(image);
@@ -44,7 +46,9 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
         List<KeptTopic> others = new ArrayList<>();
         for (KeptTopic kept : image.kept().oldestFirst()) {
             boolean over =
-                    kept.sinceMs() != KeptTopic.UNDATED && limitMs - kept.sinceMs() >= windowMs;
+                    kept.sinceMs() != KeptTopic.UNDATED
+                            && Math.max(limitMs - kept.sinceMs(), minAgeMs.applyAsLong(kept))
+                                    >= windowMs;
             (over || windowMs == 0 ? expired : others).add(kept);
         }
         long bytes = others.stream().mapToLong(heapBytes).sum();

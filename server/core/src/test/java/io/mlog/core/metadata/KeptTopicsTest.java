@@ -2,6 +2,7 @@ package io.mlog.core.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.kept.KeptAges;
 import io.mlog.core.kept.KeptExpiry;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.codec.ImageCodec;
@@ -285,6 +286,25 @@ class KeptTopicsTest {
     }
 
     @Test
+    void anEntryThatAFastClockHasDatedExpiresAfterTheWindowOfRunningTime() {
+        KeptAges ages = new KeptAges();
+        delete("t");
+        ages.note(kept().topics().values(), 0);
+        run(round(365 * DAY_MS, 1000, 100));
+        ages.note(kept().topics().values(), 5);
+        ages.note(kept().topics().values(), 9);
+
+        assertThat(expiredAtUptime(ages, DAY_MS + 4)).isEmpty();
+        assertThat(expiredAtUptime(ages, DAY_MS + 5)).hasSize(1);
+    }
+
+    private List<KeptTopic> expiredAtUptime(KeptAges ages, long uptimeMs) {
+        return KeptExpiry.of(
+                        cluster.image(), 0, 0, kept -> ages.minAgeMs(kept, uptimeMs), 100, _ -> 1)
+                .expired();
+    }
+
+    @Test
     void aLateExpirySparesATopicThatWasUndeletedAndDeletedAgain() {
         delete("t");
         run(round(1000, 1000, 100));
@@ -349,7 +369,7 @@ class KeptTopicsTest {
     }
 
     private KeptExpiry round(long nowMs, long limitMs, int entries) {
-        return KeptExpiry.of(cluster.image(), nowMs, limitMs, entries, _ -> 1);
+        return KeptExpiry.of(cluster.image(), nowMs, limitMs, _ -> 0, entries, _ -> 1);
     }
 
     private void run(KeptExpiry round) {
