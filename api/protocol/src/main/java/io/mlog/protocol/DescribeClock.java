@@ -21,6 +21,8 @@ public final class DescribeClock {
      * The reading.
      *
      * @param timeMs in ms since the epoch
+     * @param trustedMs the time that the broker trusts, which ignores a recent stop or jump
      */
-    public record Response(int brokerId, long timeMs) implements RpcResponse {}
+    public record Response(int brokerId, long timeMs, @OmitDefault long trustedMs)
+            implements RpcResponse {}
 }

@@ -56,6 +56,7 @@ import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.balance.Balancing;
 import io.mlog.features.clock.ClusterClock;
+import io.mlog.features.clock.TrustedTimeWriter;
 import io.mlog.features.groups.ConsumerGroups;
 import io.mlog.features.history.History;
 import io.mlog.features.schemas.LazyRegistry;
@@ -337,6 +338,13 @@ final class BrokerStart {
         // The first readings should arrive before this broker leads and dates records.
         broker.timer().after(0, broker.clock()::tick);
         broker.timer().every(ClusterClock.TICK_MS, broker.clock()::tick);
+        var trustedTime =
+                new TrustedTimeWriter(
+                        broker.directory(),
+                        broker.clock()::saved,
+                        broker.timer(),
+                        workers.coalescing("mlog-trusted-time", OnFailure.LOG));
+        broker.timer().every(ClusterClock.TICK_MS, features.add(trustedTime)::tick);
         features.add(new Replication(broker, client, member.participation()::hint));
         features.add(member.participation());
         floors.complete(features.add(new RetentionFloors(broker.log(), hosted, broker.timer())));
@@ -513,7 +521,13 @@ final class BrokerStart {
                 flushes,
                 timer,
                 new ClusterClock(
-                        self.brokerId(), config.node().nodeId(), log::image, client, clock, timer),
+                        self.brokerId(),
+                        config.node().nodeId(),
+                        log::image,
+                        client,
+                        clock,
+                        timer,
+                        TrustedTimeWriter.stored(directory)),
                 workers,
                 given.memory(),
                 client,

@@ -12,6 +12,7 @@ import io.mlog.core.membership.Member;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumView;
+import io.mlog.features.clock.ClusterClock;
 import io.mlog.model.HostPort;
 import io.mlog.services.cluster.BrokerService;
 import io.mlog.services.cluster.FindingReport;
@@ -38,6 +39,7 @@ final class LocalBroker implements BrokerService {
     private final SelfCheck selfCheck;
     private final Features features;
     private final DiskHealth diskHealth;
+    private final ClusterClock clock;
 
     LocalBroker(
             LiveConfig live,
@@ -52,6 +54,7 @@ final class LocalBroker implements BrokerService {
             Features features) {
         this.features = features;
         this.diskHealth = features.service(DiskHealth.class);
+        this.clock = features.service(ClusterClock.class);
         this.config = live.now();
         this.live = live;
         this.brokerId = brokerId;
@@ -119,6 +122,11 @@ final class LocalBroker implements BrokerService {
     @Override
     public List<ConfigEntry> topicConfigs(TopicImage topic) {
         return TopicConfigEntries.of(topic, live);
+    }
+
+    @Override
+    public long trustedTimeMs() {
+        return clock.trustedMs();
     }
 
     @Override

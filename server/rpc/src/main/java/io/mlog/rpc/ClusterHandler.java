@@ -140,7 +140,11 @@ final class ClusterHandler {
     }
 
     void describeClock(Call call) {
-        call.answer(new DescribeClock.Response(services.broker().brokerId(), clock.millis()));
+        call.answer(
+                new DescribeClock.Response(
+                        services.broker().brokerId(),
+                        clock.millis(),
+                        services.broker().trustedTimeMs()));
     }
 
     void awaitMetadata(AwaitMetadata.Request request, Call call) {

@@ -67,6 +67,7 @@ public final class DataDirectory implements AutoCloseable {
     private final KeptTransitions transitions;
     private final DiskSpace diskSpace;
     private final ScanBuffers buffers = new ScanBuffers();
+    private final Optional<TrustedTimeFile> trustedTime;
     private final boolean stoppedCleanly;
     private final long previousBrokerEpoch;
     private final long brokerEpoch;
@@ -107,6 +108,7 @@ public final class DataDirectory implements AutoCloseable {
         this.lock = lock;
         this.metadata = new DirectoryMetadata(store, root);
         this.directories = new PartitionDirectories(store, root);
+        this.trustedTime = TrustedTimeFile.recover(store, root);
         metadata.repair(lost);
         this.children = store.list(root);
         boolean fresh =
@@ -272,6 +274,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Whether the previous incarnation ended with {@link #closeCleanly}. */
     public boolean stoppedCleanly() {
         return stoppedCleanly;
+    }
+
+    /** The time that the previous incarnation trusted; empty for a new directory. */
+    public Optional<TrustedTimeFile> trustedTime() {
+        return trustedTime;
     }
 
     /** The path that was passed to {@code open}. */

@@ -136,7 +136,8 @@ final class BrokerLife {
                                                 machines,
                                                 () -> readAnotherClock = true),
                                         machine.clock(),
-                                        lifetime))
+                                        lifetime,
+                                        Optional.empty()))
                         : Optional.empty();
         InstantSource clock = clusterClock.isPresent() ? clusterClock.get() : machine.clock();
         DeletionClock deletions =

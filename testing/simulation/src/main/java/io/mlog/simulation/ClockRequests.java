@@ -29,7 +29,7 @@ record ClockRequests(int self, Lifetime lifetime, Machines machines, Runnable on
                         _ ->
                                 CompletableFuture.completedFuture(
                                         new DescribeClock.Response(
-                                                peer.id(), peer.clock().millis())),
+                                                peer.id(), peer.clock().millis(), 0)),
                         reading ->
                                 lifetime.execute(() -> {
                                     response.complete(request.responseType().cast(reading));

@@ -7,8 +7,7 @@ import java.util.random.RandomGenerator;
  * Switches one broker's clock between the true time, a year later and a year earlier. No record may
  * expire.
  *
- * <p>The broker never starts with a slow clock, because it trusts that clock until it has read
- * another one.
+ * <p>The broker never starts with a slow clock, because a simulated broker stores no trusted time.
  */
 final class ClockSteps {
     private static final long YEAR_MS = Duration.ofDays(365).toMillis();

@@ -113,15 +113,15 @@ final class TierMutants {
                 new Mutant(
                         "a slow leader stamps records with its own clock",
                         CORE + "clock/ClockAgreement.java",
-                        "return laterMs > wallMs + TOLERANCE_MS ? laterMs : datingMs(wallMs, uptimeMs);",
-                        "return datingMs(wallMs, uptimeMs);",
+                        "return laterMs > wallMs + TOLERANCE_MS ? Math.max(laterMs, datingMs) : datingMs;",
+                        "return datingMs;",
                         TierScenarios.CLOCK_BEHIND,
                         Mutant.NEVER),
                 new Mutant(
                         "a broker without other clocks follows a step back",
                         CORE + "clock/ClockAgreement.java",
-                        "return steadyMs > wallMs + TOLERANCE_MS ? steadyMs : wallMs;",
-                        "return wallMs;",
+                        "return Math.max(agreedMs, trustedAt(wallMs, uptimeMs).datingFloorMs(uptimeMs));",
+                        "return agreedMs;",
                         TierScenarios.CLOCK_STEPS_BACK,
                         2000),
                 new Mutant(
@@ -130,7 +130,7 @@ final class TierMutants {
                         "lastAppendMs = laterMs;",
                         "",
                         TierScenarios.CLOCK_SWINGS,
-                        2000),
+                        Mutant.NEVER),
                 new Mutant(
                         "retention trusts the time of an upload",
                         TIERING + "write/ManifestDraft.java",

@@ -218,11 +218,16 @@ final class TierScenarios {
                 .jump(Duration.ofDays(365).toMillis());
         tier.scene.run(2000);
         tier.upload(1);
+
+        int fast = tier.scene.decided().leader();
+        tier.scene.crash(fast, Crash.PROCESS);
+        startAsLeader(tier.scene, fast);
+        tier.scene.run(2000);
         tier.finish();
     }
 
     private static void clockBehind() {
-        TierScene tier = leaderThatKnowsOneClock();
+        TierScene tier = slowLeaderThatKnowsOneClock();
 
         appendWithClockErrors(tier, -1);
 
@@ -231,10 +236,15 @@ final class TierScenarios {
     }
 
     private static void clockSwings() {
-        TierScene tier = leaderThatKnowsOneClock();
+        TierScene tier = slowLeaderThatKnowsOneClock();
         tier.stopStore();
+        tier.scene.broker(2).clock().setError(YEAR_MS);
+        tier.scene.run(2000);
+        tier.append();
+        tier.scene.broker(2).clock().setError(0);
+        tier.scene.run(2000);
 
-        appendWithClockErrors(tier, 1, -1);
+        appendWithClockErrors(tier, -1);
 
         tier.scene.run(2000);
         tier.finish();
@@ -268,19 +278,25 @@ final class TierScenarios {
         tier.scene.broker(1).clock().setError(0);
     }
 
-    private static TierScene leaderThatKnowsOneClock() {
+    /** A simulated broker stores no trusted time, so only the other clock protects its records. */
+    private static TierScene slowLeaderThatKnowsOneClock() {
         TierScene tier = new TierScene(TierSettings.PLAIN.withClockSteps());
         Scene scene = tier.scene;
         tier.awaitAdoption();
         tier.moveLeader(2);
         scene.crashUntilFenced(3, Crash.PROCESS);
         scene.crash(1, Crash.PROCESS);
-        scene.startUntilServing(1);
-        scene.until("broker 1 is in sync", () -> scene.isr().contains(1));
-        scene.prefer(1);
-        scene.until("broker 1 leads", () -> scene.leads(1) >= 0);
-        scene.until("broker 1 has read a clock", scene.broker(1).running()::hasReadAnotherClock);
+        scene.broker(1).clock().setError(-YEAR_MS);
+        startAsLeader(scene, 1);
         return tier;
+    }
+
+    private static void startAsLeader(Scene scene, int id) {
+        scene.startUntilServing(id);
+        scene.until("the broker is in sync", () -> scene.isr().contains(id));
+        scene.prefer(id);
+        scene.until("the broker leads", () -> scene.leads(id) >= 0);
+        scene.until("the broker has read a clock", scene.broker(id).running()::hasReadAnotherClock);
     }
 
     private static void wrongStore() {

@@ -1,6 +1,7 @@
 package io.mlog.core.clock;
 
 import java.util.Collection;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,14 +12,16 @@ import org.jspecify.annotations.Nullable;
  * a majority           the time that a majority has reached; of two clocks, the earlier one
  * fewer, at least two  the earliest of them
  * only the own one     none, while the other brokers have not responded
- * no other can exist   the own clock, but a jump ahead only after {@link #JUMP_DELAY_MS}
+ * no other can exist   the own clock
  * </pre>
  *
  * <p>A broker uses its own clock unless that is more than {@link #TOLERANCE_MS} ahead of the
  * confirmed time. A slow clock is never advanced for deletions, because it has dated the files.
  *
- * <p>Until a peer's clock is known, data is dated without a step back of the own clock. That ends
- * after {@link #JUMP_DELAY_MS}, because the step may have corrected a fast clock.
+ * <p>All known clocks can be wrong together, so the confirmed time is also limited to the {@link
+ * TrustedTime}, and data is dated without a step back that is not trusted yet. The trusted time
+ * observes the majority's clock, or the own one if no majority decides. A peer that already trusts
+ * a time confirms it, so a broker that returns to a running cluster waits for nothing.
  *
  * <p>Clocks are kept as offsets from this broker's monotonic clock, {@code uptimeMs}. A reading of
  * a peer therefore stays usable while that peer is offline, and a jump of the own clock is noticed
@@ -28,20 +31,16 @@ public final class ClockAgreement {
     /** Clocks that differ by no more than this agree. */
     public static final long TOLERANCE_MS = 5 * 60_000;
 
-    /** How long a broker without peers ignores a jump of its clock. */
-    public static final long JUMP_DELAY_MS = 60 * 60_000;
-
     /** In ascending order. */
     private final long[] peerOffsetsMs;
+
+    /** The times that the peers trust. */
+    private final long[] peerTrustedMs;
 
     /** How many clocks, including the own one, confirm a time; 1 for a broker without peers. */
     private final int quorum;
 
-    /** For deletions, which follow a step back at once. */
-    private final Own own;
-
-    /** For dating. A jump in either direction waits, so a fast clock's return is no step back. */
-    private final Own steady;
+    private final TrustedTime trusted;
 
     /** Null until the broker has dated data by a clock that may be slow. */
     private final @Nullable Slow slow;
@@ -55,11 +54,13 @@ public final class ClockAgreement {
         record Unknown() implements Status {}
 
         /**
-         * The clock of a broker without peers has jumped, and is not used yet.
+         * The clock differs from the trusted time.
          *
          * @param aheadMs negative if the clock has stepped back
+         * @param remainingMs the running time until the clock is trusted
+         * @param shortStops whether stops of up to a day each explain the gap
          */
-        record Jumped(long aheadMs, long remainingMs) implements Status {}
+        record Gap(long aheadMs, long remainingMs, boolean shortStops) implements Status {}
 
         /**
          * The own clock differs from those of other brokers.
@@ -73,68 +74,95 @@ public final class ClockAgreement {
     /** The lowest offset that has dated data while it was in doubt, and when one last did. */
     private record Slow(long offsetMs, long lastUsedMs) {}
 
-    /** The own clock's accepted offset, and the offset that it has had since {@code sinceMs}. */
-    private record Own(long acceptedMs, long latestMs, long sinceMs) {
-        Own next(long offsetMs, long uptimeMs) {
-            return next(offsetMs, uptimeMs, offsetMs - latestMs, offsetMs - acceptedMs);
-        }
-
-        Own nextSteady(long offsetMs, long uptimeMs) {
-            return next(
-                    offsetMs,
-                    uptimeMs,
-                    Math.abs(offsetMs - latestMs),
-                    Math.abs(offsetMs - acceptedMs));
-        }
-
-        private Own next(long offsetMs, long uptimeMs, long stepMs, long errorMs) {
-            long jumpedMs = stepMs > TOLERANCE_MS ? uptimeMs : sinceMs;
-            boolean accepted = errorMs <= TOLERANCE_MS || uptimeMs - jumpedMs >= JUMP_DELAY_MS;
-            return accepted
-                    ? new Own(offsetMs, offsetMs, uptimeMs)
-                    : new Own(acceptedMs, offsetMs, jumpedMs);
-        }
-
-        Status.Jumped jump(long uptimeMs) {
-            return new Status.Jumped(latestMs - acceptedMs, sinceMs + JUMP_DELAY_MS - uptimeMs);
-        }
-    }
+    /**
+     * The times that a peer has reported, each minus the uptime at that moment.
+     *
+     * @param clockMs its system clock
+     * @param trustedMs its {@link #trustedMs}
+     */
+    public record Peer(long clockMs, long trustedMs) {}
 
     private ClockAgreement(
-            long[] peerOffsetsMs, int quorum, Own own, Own steady, @Nullable Slow slow) {
+            long[] peerOffsetsMs,
+            long[] peerTrustedMs,
+            int quorum,
+            TrustedTime trusted,
+            @Nullable Slow slow) {
         this.peerOffsetsMs = peerOffsetsMs;
+        this.peerTrustedMs = peerTrustedMs;
         this.quorum = quorum;
-        this.own = own;
-        this.steady = steady;
+        this.trusted = trusted;
         this.slow = slow;
     }
 
-    /** The state of a broker that has just started, and does not know its peers yet. */
-    public static ClockAgreement start(long wallMs, long uptimeMs) {
+    /**
+     * The state of a broker that has just started, and does not know its peers yet.
+     *
+     * @param stored what its previous incarnation has {@link #saved}
+     */
+    public static ClockAgreement start(long wallMs, long uptimeMs, Optional<TrustedTime> stored) {
         long offsetMs = wallMs - uptimeMs;
-        Own own = new Own(offsetMs, offsetMs, uptimeMs);
-        return new ClockAgreement(new long[0], 2, own, own, null);
+        TrustedTime trusted =
+                stored.map(time -> time.resumed(offsetMs, uptimeMs))
+                        .orElse(TrustedTime.of(offsetMs));
+        return new ClockAgreement(new long[0], new long[0], 2, trusted, null);
     }
 
     /**
      * Takes the present readings. Peers that are too old to report their clocks are left out.
      *
-     * @param offsetsMs for each peer, the time that it reported minus the uptime at that moment
      * @param silentPeers how many peers have not responded since this broker started
      */
     public ClockAgreement next(
-            long wallMs, long uptimeMs, Collection<Long> offsetsMs, int silentPeers) {
-        int known = offsetsMs.size() + 1;
+            long wallMs, long uptimeMs, Collection<Peer> peers, int silentPeers) {
+        int known = peers.size() + 1;
         int majority = (known + silentPeers) / 2 + 1;
         // A broker that joins a single one and never responds must not pause its deletions.
         boolean alone = known == 1 && (silentPeers == 0 || isAlone());
-        return new ClockAgreement(
-                        offsetsMs.stream().mapToLong(Long::longValue).sorted().toArray(),
+        ClockAgreement read =
+                new ClockAgreement(
+                        peers.stream().mapToLong(Peer::clockMs).sorted().toArray(),
+                        peers.stream().mapToLong(Peer::trustedMs).sorted().toArray(),
                         alone ? 1 : Math.max(2, Math.min(majority, known)),
-                        own.next(wallMs - uptimeMs, uptimeMs),
-                        steady.nextSteady(wallMs - uptimeMs, uptimeMs),
-                        slow)
-                .notingSlow(wallMs, uptimeMs);
+                        trusted,
+                        slow);
+        return read.with(read.observe(wallMs, uptimeMs), slow).notingSlow(wallMs, uptimeMs);
+    }
+
+    /** The state to store for the next incarnation. */
+    public TrustedTime saved(long uptimeMs) {
+        return trusted.saved(uptimeMs);
+    }
+
+    /** The time that this broker confirms to its peers. */
+    public long trustedMs(long uptimeMs) {
+        return uptimeMs + trusted.trustedMs();
+    }
+
+    private TrustedTime observe(long wallMs, long uptimeMs) {
+        TrustedTime now = trusted.next(observedMs(wallMs - uptimeMs), uptimeMs);
+        for (long peerMs : peerTrustedMs) {
+            now = now.confirmedBy(peerMs);
+        }
+        return now;
+    }
+
+    /** Notices a jump before the next reading. Without a jump, it allocates nothing. */
+    private TrustedTime trustedAt(long wallMs, long uptimeMs) {
+        return trusted.isCurrent(observedMs(wallMs - uptimeMs))
+                ? trusted
+                : observe(wallMs, uptimeMs);
+    }
+
+    /** The own offset, unless a majority has outvoted it. */
+    private long observedMs(long ownOffsetMs) {
+        return peerOffsetsMs.length == 0
+                ? ownOffsetMs
+                : Math.max(reachedMs(ownOffsetMs), Math.min(ownOffsetMs, notPassedMs(ownOffsetMs)));
+    }
+
+    private ClockAgreement with(TrustedTime nextTrusted, @Nullable Slow nextSlow) {
+        return new ClockAgreement(peerOffsetsMs, peerTrustedMs, quorum, nextTrusted, nextSlow);
     }
 
     private ClockAgreement notingSlow(long wallMs, long uptimeMs) {
@@ -144,7 +172,7 @@ public final class ClockAgreement {
         }
         long offsetMs =
                 Math.min(datingMs - uptimeMs, slow == null ? Long.MAX_VALUE : slow.offsetMs);
-        return new ClockAgreement(peerOffsetsMs, quorum, own, steady, new Slow(offsetMs, uptimeMs));
+        return with(trusted, new Slow(offsetMs, uptimeMs));
     }
 
     /** The time for deletions by age; 0 while it is unknown. */
@@ -152,7 +180,8 @@ public final class ClockAgreement {
         if (isUnknown()) {
             return 0;
         }
-        long confirmedMs = uptimeMs + (isAlone() ? own.acceptedMs : reachedMs(wallMs - uptimeMs));
+        long trustedMs = trustedAt(wallMs, uptimeMs).trustedMs();
+        long confirmedMs = uptimeMs + Math.min(trustedMs, reachedMs(wallMs - uptimeMs));
         return wallMs > confirmedMs + TOLERANCE_MS ? confirmedMs : wallMs;
     }
 
@@ -174,10 +203,11 @@ public final class ClockAgreement {
      * tolerance, so that the data does not look old once that clock is corrected.
      */
     public long datingMs(long wallMs, long uptimeMs) {
-        if (peerOffsetsMs.length == 0) {
-            long steadyMs = uptimeMs + steady.acceptedMs;
-            return steadyMs > wallMs + TOLERANCE_MS ? steadyMs : wallMs;
-        }
+        long agreedMs = peerOffsetsMs.length == 0 ? wallMs : agreedMs(wallMs, uptimeMs);
+        return Math.max(agreedMs, trustedAt(wallMs, uptimeMs).datingFloorMs(uptimeMs));
+    }
+
+    private long agreedMs(long wallMs, long uptimeMs) {
         long offsetMs = wallMs - uptimeMs;
         long earliestMs = reachedMs(offsetMs) - TOLERANCE_MS;
         long latestMs = notPassedMs(offsetMs) + TOLERANCE_MS;
@@ -194,21 +224,14 @@ public final class ClockAgreement {
             return datingMs(wallMs, uptimeMs);
         }
         long laterMs = uptimeMs + notPassedMs(wallMs - uptimeMs);
-        return laterMs > wallMs + TOLERANCE_MS ? laterMs : datingMs(wallMs, uptimeMs);
+        long datingMs = datingMs(wallMs, uptimeMs);
+        return laterMs > wallMs + TOLERANCE_MS ? Math.max(laterMs, datingMs) : datingMs;
     }
 
     public Status status(long wallMs, long uptimeMs) {
         long offsetMs = wallMs - uptimeMs;
         if (isUnknown()) {
             return new Status.Unknown();
-        }
-        if (isAlone()) {
-            Own now = own.next(offsetMs, uptimeMs);
-            Own dating = steady.nextSteady(offsetMs, uptimeMs);
-            if (now.acceptedMs != offsetMs) {
-                return now.jump(uptimeMs);
-            }
-            return dating.acceptedMs > offsetMs ? dating.jump(uptimeMs) : new Status.Agreed();
         }
         long aheadMs = offsetMs - reachedMs(offsetMs);
         long behindMs = notPassedMs(offsetMs) - offsetMs;
@@ -217,7 +240,7 @@ public final class ClockAgreement {
         }
         return behindMs > TOLERANCE_MS
                 ? new Status.Skewed(-behindMs, aheadMs < -TOLERANCE_MS)
-                : new Status.Agreed();
+                : trustedAt(wallMs, uptimeMs).status(uptimeMs);
     }
 
     private boolean isAlone() {

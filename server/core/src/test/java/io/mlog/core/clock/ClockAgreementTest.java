@@ -1,10 +1,12 @@
 package io.mlog.core.clock;
 
-import static io.mlog.core.clock.ClockAgreement.JUMP_DELAY_MS;
+import static io.mlog.core.clock.TrustedTime.DELAY_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.clock.ClockAgreement.Peer;
 import io.mlog.core.clock.ClockAgreement.Status;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,7 @@ class ClockAgreementTest {
 
     private long uptimeMs = 1000;
     private long errorMs;
-    private ClockAgreement agreement = ClockAgreement.start(wallMs(), uptimeMs);
+    private ClockAgreement agreement = ClockAgreement.start(wallMs(), uptimeMs, Optional.empty());
 
     /** All times are errors in minutes. The last column is empty if there is no finding. */
     @ParameterizedTest
@@ -54,7 +56,7 @@ class ClockAgreementTest {
 
         // Neither the jump nor the passing time needs another tick.
         errorMs = own * MINUTE_MS;
-        uptimeMs += 2 * JUMP_DELAY_MS;
+        uptimeMs += 2 * DELAY_MS;
 
         assertThat(deletionMs()).isEqualTo(trueMs() + deletion * MINUTE_MS);
         assertThat(agreement.datingMs(wallMs(), uptimeMs)).isEqualTo(trueMs() + dating * MINUTE_MS);
@@ -93,7 +95,7 @@ class ClockAgreementTest {
     @Test
     void aBrokerThatHasHeardNoPeerNeverConfirmsItsOwnTime() {
         tick(List.of(), 2);
-        uptimeMs += 2 * JUMP_DELAY_MS;
+        uptimeMs += 2 * DELAY_MS;
         tick(List.of(), 2);
 
         assertThat(deletionMs()).isZero();
@@ -109,9 +111,9 @@ class ClockAgreementTest {
         assertThat(deletionMs()).isEqualTo(trueMs());
 
         passAlone(0);
-        passAlone(JUMP_DELAY_MS - 1);
+        passAlone(DELAY_MS - 1);
         assertThat(deletionMs()).isEqualTo(trueMs());
-        assertThat(status()).isEqualTo(new Status.Jumped(YEAR_MS, 1));
+        assertThat(status()).isEqualTo(new Status.Gap(YEAR_MS, 1, false));
 
         passAlone(1);
         assertThat(deletionMs()).isEqualTo(wallMs());
@@ -124,13 +126,14 @@ class ClockAgreementTest {
         errorMs = YEAR_MS;
         passAlone(0);
         errorMs = yearsInBetween * YEAR_MS;
-        passAlone(JUMP_DELAY_MS - 1);
+        passAlone(DELAY_MS - 1);
 
         errorMs += YEAR_MS;
         passAlone(0);
-        passAlone(JUMP_DELAY_MS - 1);
+        passAlone(DELAY_MS - 1);
 
-        assertThat(deletionMs()).isEqualTo(trueMs());
+        // A first jump that has lasted is trusted by now.
+        assertThat(deletionMs()).isEqualTo(trueMs() + yearsInBetween * YEAR_MS);
     }
 
     @Test
@@ -151,10 +154,10 @@ class ClockAgreementTest {
         assertDatesBy(trueMs());
 
         passAlone(0);
-        passAlone(JUMP_DELAY_MS - 1);
+        passAlone(DELAY_MS - 1);
         assertDatesBy(trueMs());
         assertThat(deletionMs()).isEqualTo(wallMs());
-        assertThat(status()).isEqualTo(new Status.Jumped(-YEAR_MS, 1));
+        assertThat(status()).isEqualTo(new Status.Gap(-YEAR_MS, 1, false));
 
         passAlone(1);
         assertDatesBy(wallMs());
@@ -174,7 +177,7 @@ class ClockAgreementTest {
     void aFastClockThatIsCorrectedWithinTheDelayLeavesNoTrace() {
         errorMs = YEAR_MS;
         passAlone(0);
-        passAlone(JUMP_DELAY_MS - 1);
+        passAlone(DELAY_MS - 1);
 
         errorMs = 0;
         passAlone(0);
@@ -216,7 +219,8 @@ class ClockAgreementTest {
     }
 
     private void tick(List<Long> offsetsMs, int silent) {
-        agreement = agreement.next(wallMs(), uptimeMs, offsetsMs, silent);
+        List<Peer> peers = offsetsMs.stream().map(each -> new Peer(each, each)).toList();
+        agreement = agreement.next(wallMs(), uptimeMs, peers, silent);
     }
 
     private long deletionMs() {

@@ -1,8 +1,10 @@
 package io.mlog.features.clock;
 
 import io.mlog.core.clock.ClockAgreement;
+import io.mlog.core.clock.ClockAgreement.Peer;
 import io.mlog.core.clock.ClockAgreement.Status;
 import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.clock.TrustedTime;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.client.BrokerClient;
@@ -61,23 +63,27 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
 
     private final Set<Integer> pending = new HashSet<>();
     private long lastKnownMs;
-    private boolean warned;
+    private Optional<Logged> logged = Optional.empty();
     private volatile ClockAgreement agreement;
 
-    private record Reading(long brokerEpoch, long wallMs, long uptimeMs) {
-        long offsetMs() {
-            return wallMs - uptimeMs;
-        }
-    }
+    /** The kind of problem that the log has last named. */
+    private record Logged(Class<?> status, Level level) {}
 
-    /** Sends nothing before the first {@link #tick}. */
+    private record Reading(long brokerEpoch, Peer times, long uptimeMs) {}
+
+    /**
+     * Sends nothing before the first {@link #tick}.
+     *
+     * @param stored what the previous incarnation has {@link #saved}
+     */
     public ClusterClock(
             int brokerId,
             String nodeId,
             Supplier<MetadataImage> metadata,
             BrokerClient client,
             InstantSource wall,
-            Timer timer) {
+            Timer timer,
+            Optional<TrustedTime> stored) {
         this.brokerId = brokerId;
         this.nodeId = nodeId;
         this.metadata = metadata;
@@ -86,7 +92,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         this.timer = timer;
         this.startedMs = timer.nowMs();
         this.lastKnownMs = startedMs;
-        this.agreement = ClockAgreement.start(wall.millis(), lastKnownMs);
+        this.agreement = ClockAgreement.start(wall.millis(), lastKnownMs, stored);
         decide();
     }
 
@@ -134,6 +140,16 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         return Instant.ofEpochMilli(millis());
     }
 
+    /** The time that this broker confirms to the others. */
+    public long trustedMs() {
+        return agreement.trustedMs(timer.nowMs());
+    }
+
+    /** The state to store for the next incarnation. */
+    public TrustedTime saved() {
+        return agreement.saved(timer.nowMs());
+    }
+
     /** Checks the own clock, and queries the peers whose readings are due. */
     public synchronized void tick() {
         decide();
@@ -142,11 +158,16 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
             lastKnownMs = timer.nowMs();
         }
         Optional<String> problem = problem(status);
-        if (problem.isPresent() != warned) {
-            warned = problem.isPresent();
-            problem.ifPresentOrElse(
-                    sentence -> LOG.warn("{}", sentence),
-                    () -> LOG.info("deletions by age use this broker's clock again"));
+        Optional<Logged> now = problem.map(_ -> new Logged(status.getClass(), level(status)));
+        if (!now.equals(logged)) {
+            logged = now;
+            if (problem.isEmpty()) {
+                LOG.info("deletions by age use this broker's clock again");
+            } else if (level(status) == Level.ADVICE) {
+                LOG.info("{}", problem.get());
+            } else {
+                LOG.warn("{}", problem.get());
+            }
         }
         for (BrokerImage peer : peers()) {
             if (isDue(peer, status) && pending.add(peer.id())) {
@@ -166,7 +187,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         return last == null
                 || last.brokerEpoch != peer.bootEpoch()
                 || timer.nowMs() - last.uptimeMs >= REFRESH_MS
-                || !(status instanceof Status.Agreed);
+                || !(status instanceof Status.Agreed || status instanceof Status.Gap);
     }
 
     private synchronized void responded(
@@ -176,8 +197,11 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         pending.remove(peer.id());
         if (response != null && response.brokerId() == peer.id()) {
             tooOld.remove(peer.id());
-            readings.put(
-                    peer.id(), new Reading(peer.bootEpoch(), response.timeMs(), timer.nowMs()));
+            // A broker of 0.4.0 reports no trusted time, and deletes by its clock.
+            long trustedMs = response.trustedMs() == 0 ? response.timeMs() : response.trustedMs();
+            long nowMs = timer.nowMs();
+            Peer times = new Peer(response.timeMs() - nowMs, trustedMs - nowMs);
+            readings.put(peer.id(), new Reading(peer.bootEpoch(), times, nowMs));
         } else if (failure != null
                 && MlogException.causeOf(failure) instanceof MlogException error
                 && error.code() == ErrorCode.UNKNOWN_TYPE) {
@@ -195,7 +219,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                 agreement.next(
                         wall.millis(),
                         timer.nowMs(),
-                        readings.values().stream().map(Reading::offsetMs).toList(),
+                        readings.values().stream().map(Reading::times).toList(),
                         peers.size() - readings.size() - tooOld.size());
     }
 
@@ -206,12 +230,17 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                 status instanceof Status.Unknown
                         ? FindingCause.RETENTION_PAUSED
                         : FindingCause.CLOCK_SKEW;
-        problem(status).ifPresent(sentence -> report.broker(Level.WARNING, cause, sentence));
+        problem(status).ifPresent(sentence -> report.broker(level(status), cause, sentence));
         if (readings.isEmpty() && !tooOld.isEmpty()) {
             report.notChecked(
                     "The clock of %s was not checked, because the other brokers are too old to report theirs."
                             .formatted(nodeId));
         }
+    }
+
+    /** An ordinary stop raises no alert. */
+    private static Level level(Status status) {
+        return status instanceof Status.Gap gap && gap.shortStops() ? Level.ADVICE : Level.WARNING;
     }
 
     private Optional<String> problem(Status status) {
@@ -223,14 +252,16 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                             : Optional.of(
                                     "%s delays deletions by age, because it cannot read the clock of any other broker. Start the other brokers, and check that their client ports are reachable."
                                             .formatted(nodeId));
-            case Status.Jumped(long aheadMs, long remainingMs) when aheadMs < 0 ->
+            case Status.Gap gap when gap.aheadMs() < 0 ->
                     Optional.of(
-                            "The clock of %s has jumped back by %s. New timestamps ignore the jump for another %s, so that their records do not expire early. If the clock is wrong, correct it before then, and before you restart the broker."
-                                    .formatted(nodeId, span(-aheadMs), span(remainingMs)));
-            case Status.Jumped(long aheadMs, long remainingMs) ->
+                            "The clock of %s is %s behind the last time that the broker trusted. New timestamps ignore this gap for another %s of running time, so that their records do not expire early. If the clock is wrong, correct it before then. Otherwise, do nothing."
+                                    .formatted(
+                                            nodeId, span(-gap.aheadMs()), span(gap.remainingMs())));
+            case Status.Gap gap ->
                     Optional.of(
-                            "The clock of %s has jumped ahead by %s. Deletions by age ignore the jump for another %s. If the clock is wrong, correct it before then, and before you restart the broker."
-                                    .formatted(nodeId, span(aheadMs), span(remainingMs)));
+                            "The clock of %s is %s ahead of the last time that the broker trusted, because the broker was stopped or its clock has jumped. Deletions by age ignore this gap for another %s of running time. If the clock is wrong, correct it before then. Otherwise, do nothing."
+                                    .formatted(
+                                            nodeId, span(gap.aheadMs()), span(gap.remainingMs())));
             case Status.Skewed(long aheadMs, boolean outvoted) ->
                     Optional.of(
                             "The clock of %s is %s %s %s. Deletions by age on %s use the earlier time. Synchronize %s."
@@ -253,7 +284,7 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                         .filter(peer -> {
                             Reading reading = readings.get(peer.id());
                             return reading != null
-                                    && Math.abs(reading.offsetMs() - ownMs)
+                                    && Math.abs(reading.times().clockMs() - ownMs)
                                             > ClockAgreement.TOLERANCE_MS;
                         })
                         .map(BrokerImage::nodeId)

@@ -3,6 +3,7 @@ package io.mlog.features.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.clock.TrustedTime;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.client.BrokerClient;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +36,10 @@ class ClusterClockTest {
     private final Map<Integer, ErrorCode> failures = new HashMap<>();
     private long errorMs;
     private int requests;
+    private Optional<TrustedTime> stored = Optional.empty();
+
+    /** 0, as from brokers of 0.4.0. */
+    private long peersTrustedMs;
 
     @Test
     void aBrokerThatStartsWithAWrongClockDeletesNothingUntilAPeerResponds() {
@@ -125,7 +131,7 @@ class ClusterClockTest {
         assertThat(clock.recordClock().millis()).isEqualTo(time.millis());
         assertThat(clock.laterMs()).hasValue(time.millis());
         assertThat(findings(clock))
-                .contains("CLOCK_SKEW", "node-1 has jumped back by 9 d", "another 1 h");
+                .contains("CLOCK_SKEW", "WARNING", "node-1 is 9 d behind the last", "another 24 h");
     }
 
     @Test
@@ -152,7 +158,7 @@ class ClusterClockTest {
         assertThat(requests).isEqualTo(2);
         assertThat(deletionMs(clock)).isEqualTo(time.millis());
         assertThat(findings(clock))
-                .contains("node-1 has jumped ahead by 9 d", "another 1 h", "not checked");
+                .contains("node-1 is 9 d ahead of the last", "another 24 h", "not checked");
 
         pass(clock, DAY_MS);
         assertThat(deletionMs(clock)).isEqualTo(time.millis() + errorMs);
@@ -162,6 +168,33 @@ class ClusterClockTest {
         pass(clock, 1000);
         assertThat(deletionMs(clock)).isEqualTo(time.millis());
         assertThat(findings(clock)).doesNotContain("not checked");
+    }
+
+    @Test
+    void aStopOfUpToADayIsOnlyAdvice() {
+        stored = Optional.of(TrustedTime.of(time.millis()));
+        time.pass(DAY_MS / 2);
+
+        assertThat(findings(firstOf(1))).contains("ADVICE", "node-1 is 12 h ahead of the last");
+    }
+
+    @Test
+    void peersConfirmAGapOnlyByTheTimeThatTheyTrust() {
+        peersTrustedMs = time.millis();
+        stored = Optional.of(TrustedTime.of(peersTrustedMs));
+        time.pass(9 * DAY_MS);
+        ClusterClock clock = firstOf(3);
+        pass(clock, 0);
+        assertThat(deletionMs(clock)).isEqualTo(peersTrustedMs);
+        assertThat(findings(clock)).contains("WARNING", "node-1 is 9 d ahead of the last");
+
+        pass(clock, 1000);
+        assertThat(requests).isEqualTo(2);
+
+        peersTrustedMs = time.millis() + 9000;
+        pass(clock, 9000);
+        assertThat(deletionMs(clock)).isEqualTo(time.millis());
+        assertThat(findings(clock)).isEmpty();
     }
 
     private ClusterClock firstOf(int count) {
@@ -174,7 +207,8 @@ class ClusterClockTest {
                 this::image,
                 new Peers(),
                 () -> time.instant().plusMillis(errorMs),
-                time);
+                time,
+                stored);
     }
 
     private void register(int id, long brokerEpoch) {
@@ -234,7 +268,9 @@ class ClusterClockTest {
                             request.responseType()
                                     .cast(
                                             new DescribeClock.Response(
-                                                    address.port(), time.millis())));
+                                                    address.port(),
+                                                    time.millis(),
+                                                    peersTrustedMs)));
         }
 
         @Override

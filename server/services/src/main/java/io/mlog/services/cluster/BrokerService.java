@@ -65,6 +65,11 @@ public interface BrokerService {
     /** This broker's log directory, and how full its disk was a moment ago. */
     LogDirectory logDirectory();
 
+    /** The time that this broker trusts, in ms since the epoch; 0 if it has none. */
+    default long trustedTimeMs() {
+        return 0;
+    }
+
     /** The health of this broker. */
     Health health();
 

@@ -20,7 +20,8 @@ public enum FileKind {
     CLUSTER_BACKUP(16),
     REMOTE_CLAIM(20),
     KEPT_STATE(21),
-    DEFERRED_LOGS(22);
+    DEFERRED_LOGS(22),
+    TRUSTED_TIME(23);
 
     private final short id;
 

@@ -6,6 +6,7 @@ import io.mlog.storage.DirectoryMetadata;
 import io.mlog.storage.HighWatermarksFile;
 import io.mlog.storage.KeptState;
 import io.mlog.storage.RecoveryPointsFile;
+import io.mlog.storage.TrustedTimeFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DeferredLogs;
@@ -79,6 +80,7 @@ final class CheckpointDump {
             case CLUSTER_BACKUP -> "cluster backup";
             case KEPT_STATE -> "kept state";
             case DEFERRED_LOGS -> "deferred logs";
+            case TRUSTED_TIME -> "trusted time";
         };
     }
 
@@ -100,10 +102,28 @@ final class CheckpointDump {
             case CLEANER_OFFSETS -> CleanerOffsetsFile.decode(body).forEach(this::cleanerOffset);
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
             case JOURNAL_STATE -> journalState(JournalState.read(store, file));
+            case TRUSTED_TIME -> trustedTime(TrustedTimeFile.decode(body));
             case KEPT_STATE -> keptState(KeptState.decode(body));
             case DEFERRED_LOGS ->
                     DeferredLogs.decode(body)
                             .forEach(name -> sink.accept(partition("partition", name)));
+        }
+    }
+
+    private void trustedTime(TrustedTimeFile time) {
+        sink.accept(
+                DumpLine.of(
+                        "trustedTime", "trustedMs", time.trustedMs(), "datingMs", time.datingMs()));
+        for (TrustedTimeFile.Step step : time.steps()) {
+            sink.accept(
+                    DumpLine.of(
+                            "clockStep",
+                            "clockMs",
+                            step.clockMs(),
+                            "remainingMs",
+                            step.remainingMs(),
+                            "atStart",
+                            step.atStart()));
         }
     }
 

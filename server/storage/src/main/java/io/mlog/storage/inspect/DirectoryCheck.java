@@ -7,6 +7,7 @@ import io.mlog.storage.DirectoryMetadata;
 import io.mlog.storage.HighWatermarksFile;
 import io.mlog.storage.PartitionDirectories;
 import io.mlog.storage.RecoveryPointsFile;
+import io.mlog.storage.TrustedTimeFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
@@ -187,12 +188,25 @@ public final class DirectoryCheck {
         if (number(DirectoryMetadata.BOOT_EPOCH, FileKind.BOOT_EPOCH) == null && holdsPartitions) {
             missing(DirectoryMetadata.BOOT_EPOCH);
         }
+        checkTrustedTime();
         boolean clean = number(DirectoryMetadata.CLEAN_STOP, FileKind.STOP_MARKER) != null;
         return new Checkpointed(
                 clean,
                 points(holdsPartitions),
                 highWatermarks(clean && holdsPartitions),
                 cleanerOffsets());
+    }
+
+    /** Earlier releases wrote no such file. */
+    private void checkTrustedTime() {
+        Path file = root.resolve(TrustedTimeFile.FILE);
+        try {
+            if (store.exists(file)) {
+                var _ = CheckedFile.read(store, file, FileKind.TRUSTED_TIME);
+            }
+        } catch (IOException e) {
+            report.unreadable(file, e);
+        }
     }
 
     /** Returns whether the next start replays a journal. Earlier builds wrote no copy. */

@@ -10,6 +10,7 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.TestBroker;
 import io.mlog.systemtests.harness.Tools;
+import io.mlog.systemtests.tiering.Numbered;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,8 +68,50 @@ final class ClockSkewTest {
                         .isBefore(Instant.now().minus(Duration.ofDays(7)));
 
                 Files.delete(directory.resolve("slow-" + (leader % 3 + 1)));
-                Await.until(LIMIT, "the majority's time to apply", () -> topic.start() == 3);
+                Why why = new Why(cluster.addresses());
+                Await.until(
+                        LIMIT,
+                        "the leader to find the majority's jump",
+                        () ->
+                                why.findings()
+                                        .toString()
+                                        .contains("node-" + leader + " is 8 d ahead of the last"));
+                assertThat(topic.start()).isOne();
             }
+        }
+    }
+
+    @Test
+    void aStartWithAClockThatIsAYearAheadDeletesOnlyWhatHadExpired(@TempDir Path directory)
+            throws Exception {
+        Tools.requireOrSkip("gcc");
+        Map<String, String> month = Map.of("retention.ms", "" + Duration.ofDays(30).toMillis());
+        try (BrokerProcess broker = BrokerProcess.in(directory.resolve("data")).inJvm();
+                Admin admin = KafkaClients.admin(broker.address())) {
+            broker.flag("--retention-check-interval-ms", "100").start();
+            TieredTopic fresh = TieredTopic.with(admin, "fresh", List.of(1), month);
+            Numbered.write(broker.address(), fresh, 100);
+            broker.stop();
+
+            broker.asProcess()
+                    .environment("LD_PRELOAD", ClockLibrary.compileInto(directory))
+                    .environment("CLOCK_OFFSET_SECONDS", "" + Duration.ofDays(365).toSeconds())
+                    .start();
+
+            // Each deletion shows a retention check, so a whole check lies between the two.
+            for (String name : List.of("first", "second")) {
+                TieredTopic old = TieredTopic.with(admin, name, List.of(1), month);
+                long timestampMs = Instant.now().minus(Duration.ofDays(31)).toEpochMilli();
+                try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
+                    producer.send(new ProducerRecord<>(name, 0, timestampMs, null, new byte[1]))
+                            .get();
+                }
+                Await.until(LIMIT, "the old record to expire", () -> old.start() == 1);
+            }
+            assertThat(fresh.start()).isZero();
+            Numbered.verify(broker.address(), fresh, 0, 100);
+            assertThat(new Why(broker.address()).await("CLOCK_SKEW").sentence())
+                    .contains("is 365 d ahead of the last time that the broker trusted");
         }
     }
 
@@ -90,7 +133,7 @@ final class ClockSkewTest {
 
             assertThat(timestampOfJsonProduce(broker, 1)).isAfter(dayAgo);
             assertThat(new Why(broker.address()).await("CLOCK_SKEW").sentence())
-                    .contains("has jumped back by 8 d");
+                    .contains("is 8 d behind the last time that the broker trusted");
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.protocol.Finding;
+import io.mlog.storage.TrustedTimeFile;
+import io.mlog.storage.file.RealFileStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClockLibrary;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -15,8 +17,11 @@ import io.mlog.systemtests.tiering.Numbered;
 import io.mlog.systemtests.tiering.StoreDirectory;
 import io.mlog.systemtests.tiering.TieredCluster;
 import io.mlog.systemtests.tiering.TieredTopic;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,9 +91,9 @@ abstract class LostObjectMistakes {
                             admin, "orders", List.of(1), Map.of("retention.ms", "604800000"));
             Numbered.write(broker.address(), topic, 20);
 
-            // A running broker would ignore each jump of its clock for an hour.
             broker.stop();
             Files.createFile(slow);
+            trust(directory.resolve("data"), Instant.now().minus(Duration.ofDays(8)));
             broker.start();
             assertThatThrownBy(() -> Numbered.write(broker.address(), topic, 1))
                     .as("the broker's clock is slow")
@@ -97,6 +102,7 @@ abstract class LostObjectMistakes {
             topic.awaitUploaded();
             broker.stop();
             Files.delete(slow);
+            trust(directory.resolve("data"), Instant.now());
             broker.start();
 
             // The leader applies retention before each upload.
@@ -105,6 +111,12 @@ abstract class LostObjectMistakes {
             assertThat(topic.start()).isZero();
             Numbered.verify(broker.address(), topic, 0, 21);
         }
+    }
+
+    /** Skips the 24 hours for which a broker ignores a step of its clock. */
+    private static void trust(Path data, Instant time) throws IOException {
+        new TrustedTimeFile(time.toEpochMilli(), time.toEpochMilli(), List.of())
+                .write(new RealFileStore(), data);
     }
 
     @Test
