@@ -144,13 +144,13 @@ public final class SecuritySettings {
                             "acls",
                             Acls.OFF,
                             Acls.class,
-                            "Authorization mode. on: deny operations that no ACL allows; trial: log such operations, but allow them; off: allow everything. Requires login; on also requires a super user or allow-everyone-if-no-acl-found.")
+                            "Authorization mode. on: deny operations that no ACL allows; trial: log such operations, but allow them; off: check no ACLs. No mode lets every client change other users, roles or ACLs. Requires login; on also requires a super user or allow-everyone-if-no-acl-found.")
                     .with(CLUSTER_WIDE);
     public static final Setting<Boolean> ALLOW_EVERYONE_IF_NO_ACL_FOUND =
             flag(
                             "allow-everyone-if-no-acl-found",
                             false,
-                            "Allow every client to use a resource to which no ACL applies. Until the cluster resource has an ACL, every client can also change users and ACLs.")
+                            "Allow every client to use a resource to which no ACL applies. Changing other users, roles and ACLs still requires a super user or an ACL.")
                     .with(CLUSTER_WIDE);
     public static final Setting<String> SUPER_USERS =
             text(

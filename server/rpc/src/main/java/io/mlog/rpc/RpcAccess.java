@@ -282,9 +282,18 @@ final class RpcAccess {
                             .ifPresentOrElse(
                                     topic -> caller.require(DESCRIBE, TOPIC, topic),
                                     () -> caller.requireCluster(DESCRIBE));
+            case RestoreCluster.Request _ ->
+                    caller.requireAccessAdmin("restore a backup, which contains users and ACLs");
+            case CreateLink.Request _ -> requireLinkSource(caller, true);
+            case ReverseLink.Request r -> requireLinkSource(caller, r.connection().isPresent() || !r.topics().isEmpty());
+            case AlterLink.Request r ->
+                    requireLinkSource(
+                            caller,
+                            !r.from().isEmpty()
+                                    || !r.properties().isEmpty()
+                                    || !r.topics().isEmpty()
+                                    || !r.exclude().isEmpty());
             case AbortInPartition.Request _,
-                    AlterLink.Request _,
-                    CreateLink.Request _,
                     DeleteLink.Request _,
                     RecopyLink.Request _,
                     AdoptStore.Request _,
@@ -297,14 +306,12 @@ final class RpcAccess {
                     AcceptMissingOffsets.Request _,
                     FenceTopics.Request _,
                     UnfenceTopics.Request _,
-                    ReverseLink.Request _,
                     SyncUploads.Request _,
                     AcceptCorruption.Request _,
                     ScrubReplicas.Request _,
                     StartBalance.Request _,
                     ReleaseClaim.Request _,
                     ReportSlowDisk.Request _,
-                    RestoreCluster.Request _,
                     ReassignPartitions.Request _ ->
                     caller.requireCluster(ALTER);
             // Their handlers leave out what the caller may not see.
@@ -332,6 +339,15 @@ final class RpcAccess {
                     FindRaftLeader.Request _ -> {}
             // The time is no secret, and a denial would delay the deletions of other brokers.
             case DescribeClock.Request _ -> {}
+        }
+    }
+
+    /** A link copies the ACLs of its source for as long as a topic follows that source. */
+    private static void requireLinkSource(Caller caller, boolean choosesSource) {
+        if (choosesSource) {
+            caller.requireAccessAdmin("choose the source or the topics of a link, which copies ACLs");
+        } else {
+            caller.requireCluster(ALTER);
         }
     }
 

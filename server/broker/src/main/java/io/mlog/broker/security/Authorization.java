@@ -8,6 +8,8 @@ import io.mlog.core.access.CoveredResources;
 import io.mlog.core.access.UserGroups;
 import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
@@ -43,15 +45,19 @@ final class Authorization {
      */
     private record Indexed(
             long number, AccessImage of, AclRules rules, @Nullable CoveredResources covered) {
-        /** The topic {@code *} stands for all topics, including those that have ACLs. */
-        boolean isOpen(ResourceType type, String name) {
+        /**
+         * The topic {@code *} and DELETE on the cluster apply to all topics, including those that
+         * have ACLs.
+         */
+        boolean isOpen(Operation operation, ResourceType type, String name) {
             return covered != null
                     && !covered.contains(type, name)
+                    && !(type == ResourceType.CLUSTER && operation == Operation.DELETE)
                     && !(type == ResourceType.TOPIC && name.equals(Acl.ANY));
         }
 
         boolean allows(AclRules.Asker asker, Operation operation, ResourceType type, String name) {
-            return isOpen(type, name) || rules.allow(asker, operation, type, name);
+            return isOpen(operation, type, name) || rules.allow(asker, operation, type, name);
         }
 
         boolean allowsWritingSomeTopic(AclRules.Asker asker) {
@@ -115,10 +121,25 @@ final class Authorization {
                 config.allowEveryoneIfNoAclFound() ? new CoveredResources(image.acls()) : null);
     }
 
-    /**
-     * While the cluster resource is open, any client can add ACLs and set a super user's password,
-     * so neither of these identifies a broker.
-     */
+    /** Whether only the cluster key can change users and ACLs, because no client may. */
+    boolean lacksAccessAdmin() {
+        return hasAuthentication()
+                && superUsers.isEmpty()
+                && (config.acls() == SecurityConfig.Acls.OFF
+                        || access.get().acls().stream().noneMatch(Authorization::altersCluster));
+    }
+
+    private static boolean altersCluster(Acl acl) {
+        return acl.allow()
+                && acl.resourceType() == ResourceType.CLUSTER
+                && (acl.operation() == Operation.ALTER || acl.operation() == Operation.ALL);
+    }
+
+    private boolean hasAuthentication() {
+        return config.clientPort().login() != Demand.OFF;
+    }
+
+    /** An open cluster resource must not let every client act as a broker. */
     private boolean needsClusterKey(Operation operation) {
         return operation == Operation.CLUSTER_ACTION
                 && (brokersNeedClusterKey || config.allowEveryoneIfNoAclFound());
@@ -190,7 +211,7 @@ final class Authorization {
                 cause = Cause.SUPER_USER;
             } else if (config.acls() == SecurityConfig.Acls.OFF) {
                 cause = allowed ? Cause.ACLS_OFF : Cause.BROKERS_ONLY;
-            } else if (index.isOpen(type, name)) {
+            } else if (index.isOpen(operation, type, name)) {
                 cause = Cause.OPEN_RESOURCE;
             } else {
                 acl = index.rules().deciding(askerIn(index), operation, type, name);
@@ -264,6 +285,30 @@ final class Authorization {
             }
             Indexed index = current();
             return index.allows(askerIn(index), operation, type, name);
+        }
+
+        @Override
+        public void requireAccessAdmin(String action) {
+            requireCluster(Operation.ALTER);
+            if (!hasAuthentication() || isSuperUser() || hasAclToAlterCluster()) {
+                return;
+            }
+            audit.refused(principal(), host, action, "cluster");
+            throw new MlogException(
+                    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+                    "%s is not allowed to %s; authenticate as a user in the brokers' setting super-users, or run the mlog command on a broker's machine with --node-config"
+                            .formatted(principal(), action));
+        }
+
+        private boolean hasAclToAlterCluster() {
+            Indexed index = current();
+            return config.acls() != SecurityConfig.Acls.OFF
+                    && index.rules()
+                            .allow(
+                                    askerIn(index),
+                                    Operation.ALTER,
+                                    ResourceType.CLUSTER,
+                                    ResourceType.CLUSTER_NAME);
         }
 
         @Override

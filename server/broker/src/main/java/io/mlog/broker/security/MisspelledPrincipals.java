@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Reports the ACLs, quotas and super users whose principal matches no client. Any thread. */
+/**
+ * Reports the ACLs, quotas and super users whose principal matches no client, and a broker without
+ * any super user. Any thread.
+ */
 public final class MisspelledPrincipals implements Feature {
     private static final FindingCause CAUSE = FindingCause.PRINCIPAL_MISSPELLED;
 
@@ -50,6 +53,12 @@ public final class MisspelledPrincipals implements Feature {
         }
         last.sentence.ifPresent(text -> report.cluster(FindingReport.Level.WARNING, CAUSE, text));
         ofSuperUsers().ifPresent(text -> report.broker(FindingReport.Level.WARNING, CAUSE, text));
+        if (security.authorization().lacksAccessAdmin()) {
+            report.broker(
+                    FindingReport.Level.WARNING,
+                    FindingCause.NO_SUPER_USER,
+                    "Authentication is enabled without a super user, so no client can change other users, roles or ACLs. Set super-users, such as User:admin, and restart the broker.");
+        }
     }
 
     private Optional<String> ofAcls(AccessImage image) {

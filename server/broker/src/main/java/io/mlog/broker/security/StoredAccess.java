@@ -137,6 +137,9 @@ public final class StoredAccess implements SecurityService {
                             .map(StoredAccess::needs)
                             .distinct()
                             .forEach(caller::requireCluster);
+                    if (edits.stream().anyMatch(edit -> needsAccessAdmin(caller, edit))) {
+                        caller.requireAccessAdmin("change other users, roles or ACLs");
+                    }
                     edits.forEach(this::requireSpelling);
                     if (edits.isEmpty()) {
                         return CompletableFuture.completedFuture(null);
@@ -234,6 +237,25 @@ public final class StoredAccess implements SecurityService {
         return edit instanceof AccessEdit.SetQuota || edit instanceof AccessEdit.RemoveQuota
                 ? Operation.ALTER_CONFIGS
                 : Operation.ALTER;
+    }
+
+    private boolean needsAccessAdmin(Caller caller, AccessEdit edit) {
+        return switch (edit) {
+            case AccessEdit.SetCredential set -> !isOwnPassword(caller, set.user());
+            case AccessEdit.RemoveCredential removed -> !isOwnPassword(caller, removed.user());
+            case AccessEdit.AddAcl _,
+                    AccessEdit.RemoveAcl _,
+                    AccessEdit.AddMember _,
+                    AccessEdit.RemoveMember _ ->
+                    true;
+            case AccessEdit.SetQuota _, AccessEdit.RemoveQuota _ -> false;
+        };
+    }
+
+    /** A first password would outlive the token, ticket or certificate of the caller. */
+    private boolean isOwnPassword(Caller caller, String user) {
+        return caller.principal().equals(Principals.ofUser(user))
+                && log.image().access().users().containsKey(user);
     }
 
     private static CompletableFuture<Long> audited(

@@ -54,7 +54,7 @@ final class SecuredBroker implements AutoCloseable {
 
     /**
      * Settings are {@code name=value}; without others TLS and logins are optional. The certificate
-     * {@code client} is trusted.
+     * {@code client} is trusted. {@code bootstrap-user=} leaves out the super user.
      */
     SecuredBroker(Path folder, String... settings) throws Exception {
         this(folder, Runtime.getRuntime().maxMemory(), settings);
@@ -93,6 +93,7 @@ final class SecuredBroker implements AutoCloseable {
         Stream.of(settings)
                 .map(each -> each.split("=", 2))
                 .forEach(each -> all.put(each[0], each[1]));
+        all.remove("bootstrap-user", "");
         server =
                 BrokerServer.start(
                         BrokerConfig.ofFlags(

@@ -28,7 +28,7 @@ public final class KafkaAcls {
     static final Refusal DISABLED =
             new Refusal(
                     Errors.SECURITY_DISABLED.code(),
-                    "authorization is disabled: every client that can connect has full access");
+                    "authorization is disabled: every client that can connect may use all topics and groups");
 
     private KafkaAcls() {}
 

@@ -143,6 +143,16 @@ public interface Caller {
         require(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
 
+    /**
+     * Throws unless the caller may change other users, roles and ACLs. Where no ACL protects the
+     * cluster, a broker with authentication reserves that for super users.
+     *
+     * @param action what the caller attempts, such as {@code restore a backup}
+     */
+    default void requireAccessAdmin(String action) {
+        requireCluster(Operation.ALTER);
+    }
+
     /** Creating and deleting a topic can be granted on it, or on the cluster for all. */
     default void requireClusterOrTopic(Operation operation, String topic) {
         if (!isGrantedOnCluster(operation)) {

@@ -19,8 +19,9 @@ public interface SecurityService {
 
     /**
      * Makes all of the edits or none, and writes their audit lines. Completes when the brokers in
-     * service act on them. Quotas need ALTER_CONFIGS on the cluster, the others ALTER; fails with
-     * {@link io.mlog.model.MlogException} without it, and as any change of the metadata.
+     * service act on them. Quotas need ALTER_CONFIGS on the cluster, the caller's own password
+     * ALTER, and the others {@link Caller#requireAccessAdmin}. Fails with {@link
+     * io.mlog.model.MlogException} without that permission, and as any change of the metadata.
      */
     CompletableFuture<Void> change(Caller caller, List<AccessEdit> edits, boolean validateOnly);
 

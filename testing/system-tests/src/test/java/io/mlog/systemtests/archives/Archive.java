@@ -75,7 +75,8 @@ record Archive(String release, Scenario scenario) {
     void configureAccess(TestBroker broker) {
         broker.environment("MLOG_CLUSTER_KEY", "the-key-of-the-archived-clusters");
         if (has(Feature.ACCESS)) {
-            broker.flag("--login", "optional", "--acls", "trial");
+            broker.flag("--login", "optional", "--acls", "trial")
+                    .flag("--super-users", "User:ANONYMOUS");
         }
     }
 

@@ -48,7 +48,7 @@ public record BackupStore(Path root) {
     /** Makes the broker upload and back up within a second. */
     <B extends TestBroker> B configure(B broker) {
         broker.flag("--remote-store", url(), "--remote-upload-ms", "300")
-                .flag("--login", "optional")
+                .flag("--login", "optional", "--super-users", "User:ANONYMOUS")
                 .environment("MLOG_CLUSTER_KEY", KEY);
         return broker;
     }

@@ -163,10 +163,7 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
                         .cause();
         List<Acl> ofCluster =
                 after.stream().filter(acl -> acl.resourceType() == ResourceType.CLUSTER).toList();
-        boolean dependsOnAcls =
-                cause.equals(AccessDecision.Cause.ACL.name())
-                        || (cause.equals(AccessDecision.Cause.OPEN_RESOURCE.name())
-                                && !ofCluster.isEmpty());
+        boolean dependsOnAcls = cause.equals(AccessDecision.Cause.ACL.name());
         AclRules rules = new AclRules(ofCluster, members);
         return dependsOnAcls
                         && !rules.allow(
