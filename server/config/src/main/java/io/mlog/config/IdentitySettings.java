@@ -40,7 +40,7 @@ public final class IdentitySettings {
                     TEXT,
                     "a user name",
                     "NAME",
-                    "Users who have a password and may also authenticate with a token of oauth-issuer.");
+                    "Users who have a password or a certificate, and may also authenticate with a token or a Kerberos ticket.");
 
     public static final Setting<Boolean> ACCEPT_ID_TOKENS =
             flag(

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param clientPort the rules of the client port, which brokers also use between each other
  * @param listeners the rules of each named listener
  * @param users those of {@code jaas-users}, with their passwords
+ * @param sharedUsers the names that a token or ticket may share with a password or certificate
  * @param allowEveryoneIfNoAclFound false while ACLs are off
  * @param superUsers principals, that of the first user among them
  */
@@ -30,6 +31,7 @@ public record SecurityConfig(
         Map<String, Secret> users,
         Optional<TokenConfig> oauth,
         Optional<Kerberos> kerberos,
+        Set<String> sharedUsers,
         Acls acls,
         boolean allowEveryoneIfNoAclFound,
         Set<String> superUsers,
@@ -150,6 +152,7 @@ public record SecurityConfig(
                 users,
                 oauth,
                 kerberos,
+                Set.copyOf(values.find(IdentitySettings.SHARED_USERS).orElse(List.of())),
                 acls,
                 allowEveryone && acls != Acls.OFF,
                 superUsers,

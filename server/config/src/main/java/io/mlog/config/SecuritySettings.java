@@ -121,7 +121,7 @@ public final class SecuritySettings {
                             "oauth-principal-claim",
                             new ValueKind.Name(Pattern.compile("\\P{Cc}+"), "any text", "CLAIM"),
                             Optional.of("sub"),
-                            "The claim of a token that contains the user name.")
+                            "The claim of a token that contains the user name. The claim email is accepted only if the provider has verified it.")
                     .with(CLUSTER_WIDE);
     public static final Setting<String> OAUTH_ISSUER =
             text(

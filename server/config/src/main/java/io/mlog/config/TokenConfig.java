@@ -26,8 +26,7 @@ public record TokenConfig(
         Optional<SettingFile> ca,
         String principalClaim,
         List<String> groupsClaim,
-        boolean acceptsIdTokens,
-        Set<String> sharedUsers) {
+        boolean acceptsIdTokens) {
     /** The beginning of the names of Kubernetes' users and groups. */
     public static final String KUBERNETES_PREFIX = "system:";
 
@@ -86,8 +85,7 @@ public record TokenConfig(
                         values.find(IdentitySettings.GROUPS_CLAIM)
                                 .map(TokenConfig::path)
                                 .orElse(List.of()),
-                        values.of(IdentitySettings.ACCEPT_ID_TOKENS),
-                        Set.copyOf(values.find(IdentitySettings.SHARED_USERS).orElse(List.of())));
+                        values.of(IdentitySettings.ACCEPT_ID_TOKENS));
         List<String> reserved = config.reservedPrefixes();
         String own = values.find(IdentitySettings.USER_PREFIX).orElse("");
         refuseIf(

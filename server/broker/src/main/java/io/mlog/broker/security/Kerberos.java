@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.security.PrivilegedAction;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -26,6 +27,7 @@ final class Kerberos {
 
     private final String service;
     private final KerberosNames names;
+    private final SharedNames sharedNames;
     private final Subject subject = new Subject();
 
     /**
@@ -33,7 +35,8 @@ final class Kerberos {
      *
      * <p>Throws {@link ConfigRefusedException} if the keytab or the rules cannot be used.
      */
-    Kerberos(SecurityConfig.Kerberos config) {
+    Kerberos(SecurityConfig.Kerberos config, SharedNames sharedNames) {
+        this.sharedNames = sharedNames;
         KerberosPrincipal principal = new KerberosPrincipal(config.principal());
         this.service = config.principal().substring(0, config.principal().indexOf('/'));
         try {
@@ -105,12 +108,17 @@ final class Kerberos {
         private Outcome userOf(String principal) {
             return names.userOf(principal)
                     .filter(user -> !user.isEmpty() && !Principals.isReserved(user))
-                    .<Outcome>map(Ticketed::new)
+                    .map(this::unlessTaken)
                     .orElseGet(() ->
                             new Failed(
                                     "",
                                     "kerberos-rules gives the principal '%s' no user name, or a reserved one"
                                             .formatted(principal)));
+        }
+
+        private Outcome unlessTaken(String user) {
+            Optional<Failed> taken = sharedNames.check(user, "kerberos-rules");
+            return taken.isPresent() ? taken.get() : new Ticketed(user);
         }
     }
 

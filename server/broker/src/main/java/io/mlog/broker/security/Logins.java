@@ -82,6 +82,7 @@ final class Logins implements AutoCloseable {
             SecurityConfig config,
             Passwords passwords,
             Optional<TrustedIssuers> issuers,
+            Optional<Kerberos> kerberos,
             AuditLog audit,
             LongSupplier nowMs,
             Workers workers) {
@@ -93,7 +94,7 @@ final class Logins implements AutoCloseable {
         this.nowMs = nowMs;
         this.remembered = new RememberedPasswords(nowMs);
         this.bearer = issuers.map(trusted -> new BearerExchange(trusted));
-        this.kerberos = config.kerberos().map(settings -> new Kerberos(settings));
+        this.kerberos = kerberos;
     }
 
     /** Fresh exchanges for the mechanisms that the peer may use, by their names. */

@@ -38,6 +38,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     private final Authorization authorization;
     private final Logins logins;
     private final LoginMemory loginMemory;
+    private final SharedNames sharedNames;
     private final Optional<TrustedIssuers> issuers;
     private final Optional<SingleSignOn> singleSignOn;
     private final Quotas quotas;
@@ -69,22 +70,15 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
         this.authorization = new Authorization(config, this::access, audit);
         schemasTopic(SchemaSettings.topicInUse(broker.settings()));
         this.loginMemory = new LoginMemory(memory);
-        this.issuers =
-                config.oauth()
-                        .map(tokens ->
-                                new TrustedIssuers(
-                                        tokens,
-                                        new SharedNames(
-                                                tokens.sharedUsers(),
-                                                this::hasPassword,
-                                                this::superUsers,
-                                                nowMs)));
+        this.sharedNames = new SharedNames(config, this::hasPassword, nowMs);
+        this.issuers = config.oauth().map(tokens -> new TrustedIssuers(tokens, sharedNames));
         try {
             this.logins =
                     new Logins(
                             config,
                             new Passwords(broker.node().clusterKeys(), this::access),
                             issuers,
+ config.kerberos().map(settings -> new Kerberos(settings, sharedNames)),
                             audit,
                             nowMs,
                             workers);
@@ -189,6 +183,10 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
 
     Optional<TrustedIssuers> issuers() {
         return issuers;
+    }
+
+    SharedNames sharedNames() {
+        return sharedNames;
     }
 
     Authorization authorization() {

@@ -1,93 +1,89 @@
 package io.mlog.broker.security;
 
-import io.mlog.broker.security.TokenVerifier.Rejection;
+import io.mlog.config.SecurityConfig;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Principals;
 import io.mlog.services.cluster.FindingReport;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 
 /**
- * Judges and reports tokens whose user name also has a password. People can often choose their name
- * at a provider, and would get the permissions of the user with the password. Any thread; the
- * monitor guards the recent names.
+ * Rejects and reports the tokens and Kerberos tickets that have the name of a user with a password
+ * or a certificate. Another system assigns their names, often as people choose them, and they would
+ * get that user's permissions. Any thread; the monitor guards the recent names.
  */
 final class SharedNames {
     private static final int MAX_REMEMBERED = 5;
     private static final long REMEMBERED_MS = 3_600_000;
 
+    /** A principal whose name is a distinguished name, in its normalized spelling. */
+    private static final Pattern SUBJECT =
+            Pattern.compile("User:(CN|L|ST|O|OU|C|STREET|DC|UID|\\d+(\\.\\d+)+)=.+");
+
     private final Set<String> allowed;
+    private final boolean acceptsCertificates;
     private final Predicate<String> hasPassword;
-    private final Supplier<Set<String>> superUsers;
     private final LongSupplier nowMs;
-    private final Map<String, Seen> recent = new LinkedHashMap<>();
+    private final Map<String, Long> rejectedAtMs = new LinkedHashMap<>();
 
-    private record Seen(boolean rejected, long atMs) {}
-
-    SharedNames(
-            Set<String> allowed,
-            Predicate<String> hasPassword,
-            Supplier<Set<String>> superUsers,
-            LongSupplier nowMs) {
-        this.allowed = allowed;
+    SharedNames(SecurityConfig config, Predicate<String> hasPassword, LongSupplier nowMs) {
+        this.allowed = config.sharedUsers();
+        this.acceptsCertificates =
+                config.tls()
+                        .filter(tls -> tls.clientCertificates() != SecurityConfig.Demand.OFF)
+                        .isPresent();
         this.hasPassword = hasPassword;
-        this.superUsers = superUsers;
         this.nowMs = nowMs;
     }
 
     /**
-     * Throws if the token's user must not have this name.
+     * The failure for a name that belongs to another user; empty if the name is free or shared.
      *
-     * @param strict false for the settings of releases up to 0.3.0, in which a client may be moving
-     *     from its password to a token. Only super users are protected then.
+     * @param separatingSetting the setting that gives these users other names
      */
-    void check(String user, boolean strict) throws Rejection {
-        if (allowed.contains(user) || !hasPassword.test(user)) {
-            return;
+    Optional<Exchange.Failed> check(String user, String separatingSetting) {
+        if (allowed.contains(user) || !isTaken(user)) {
+            return Optional.empty();
         }
-        boolean rejected = strict || superUsers.get().contains(Principals.ofUser(user));
-        remember(user, rejected);
-        if (rejected) {
-            throw new Rejection(
-                    new Exchange.Failed(
-                            user,
-                            "the token's user name belongs to a user with a password: set oauth-user-prefix on the brokers, or add the name to oauth-shared-users if both are the same user"));
-        }
+        remember(user);
+        return Optional.of(
+                new Exchange.Failed(
+                        user,
+                        "the user name belongs to a user with a password or a certificate: set %s on the brokers, or add the name to oauth-shared-users if both are the same user"
+                                .formatted(separatingSetting)));
     }
 
-    private synchronized void remember(String user, boolean rejected) {
-        recent.remove(user);
-        recent.put(user, new Seen(rejected, nowMs.getAsLong()));
-        if (recent.size() > MAX_REMEMBERED) {
-            recent.remove(recent.keySet().iterator().next());
+    private boolean isTaken(String user) {
+        return hasPassword.test(user)
+                || (acceptsCertificates
+                        && SUBJECT.matcher(Principals.normalized(Principals.ofUser(user))).matches());
+    }
+
+    private synchronized void remember(String user) {
+        rejectedAtMs.remove(user);
+        rejectedAtMs.put(user, nowMs.getAsLong());
+        if (rejectedAtMs.size() > MAX_REMEMBERED) {
+            rejectedAtMs.remove(rejectedAtMs.keySet().iterator().next());
         }
     }
 
     synchronized void report(FindingReport report) {
-        recent.entrySet()
+        rejectedAtMs
+                .entrySet()
                 .removeIf(each ->
-                        !hasPassword.test(each.getKey())
-                                || nowMs.getAsLong() - each.getValue().atMs() >= REMEMBERED_MS);
-        if (!recent.isEmpty()) {
+                        !isTaken(each.getKey())
+                                || nowMs.getAsLong() - each.getValue() >= REMEMBERED_MS);
+        if (!rejectedAtMs.isEmpty()) {
             report.broker(
                     FindingReport.Level.WARNING,
                     FindingCause.SHARED_USER_NAME,
-                    "In the last hour, tokens had the name of a user with a password: %s. Set oauth-user-prefix to keep them apart, or add a name to oauth-shared-users if both are the same user."
-                            .formatted(
-                                    recent.entrySet().stream()
-                                            .map(each ->
-                                                    "'%s' (%s)"
-                                                            .formatted(
-                                                                    each.getKey(),
-                                                                    each.getValue().rejected()
-                                                                            ? "rejected"
-                                                                            : "accepted, with that user's permissions"))
-                                            .collect(Collectors.joining(", "))));
+                    "In the last hour, tokens or Kerberos tickets were rejected because they had the name of a user with a password or a certificate: '%s'. Set oauth-user-prefix or kerberos-rules to keep the names apart, or add a name to oauth-shared-users if both are the same user."
+                            .formatted(String.join("', '", rejectedAtMs.keySet())));
         }
     }
 }

@@ -38,6 +38,13 @@ final class TokenClaims {
             throw new Rejection("the token lacks the claim " + claim);
         }
         String name = issuer.userPrefix() + name(claims.get(claim), claim);
+        // Many providers let people enter any address. Entra ID marks a verified one with xms_edov.
+        if (claim.equals("email") && !isTrue("email_verified") && !isTrue("xms_edov")) {
+            throw new Rejection(
+                    new Exchange.Failed(
+                            name,
+                            "the token's email address is not verified: verify the address at the provider, make the provider send the claim email_verified, or choose another oauth-principal-claim"));
+        }
         List<String> foreign =
                 issuer.groupPrefix().isEmpty() ? config.reservedPrefixes() : List.of();
         if (Principals.isReserved(name) || foreign.stream().anyMatch(name::startsWith)) {
@@ -93,6 +100,11 @@ final class TokenClaims {
                 || "id".equals(claims.get("token_use"))
                 || hasAny("at_hash", "c_hash", "nonce")
                 || (forClient && !hasAny("scope", "scp", "azpacr", "appidacr"));
+    }
+
+    /** Some providers send a boolean as text. */
+    private boolean isTrue(String claim) {
+        return String.valueOf(claims.get(claim)).equals("true");
     }
 
     private boolean hasAny(String... names) {

@@ -99,7 +99,7 @@ final class TrustedIssuers implements AutoCloseable {
         if (trusted.issuer.isEmpty()) {
             trusted.verifier.verify(
                     token, config.kubernetes().orElseThrow().audience(), "kubernetes-audience");
-            return vouch(claims(token).serviceAccount(), token, requested, true);
+            return vouch(claims(token).serviceAccount(), token, requested);
         }
         TokenConfig.Issuer issuer = trusted.issuer.get();
         trusted.verifier.verify(token, issuer.audience(), "oauth-audience");
@@ -116,8 +116,7 @@ final class TrustedIssuers implements AutoCloseable {
                 claims(token).user(config, issuer),
                 token,
                 requested.map(name ->
-                        name.startsWith(issuer.userPrefix()) ? name : issuer.userPrefix() + name),
-                config.client().isPresent() || !issuer.userPrefix().isEmpty());
+                        name.startsWith(issuer.userPrefix()) ? name : issuer.userPrefix() + name));
     }
 
     /**
@@ -146,8 +145,7 @@ final class TrustedIssuers implements AutoCloseable {
                     ? vouch(
                             claims(id).user(config, trusted.issuer.orElseThrow()),
                             id,
-                            Optional.empty(),
-                            true)
+                            Optional.empty())
                     : verify(trusted, TokenVerifier.parse(tokens.access()), Optional.empty());
         } catch (Rejection e) {
             return e.outcome();
@@ -160,7 +158,7 @@ final class TrustedIssuers implements AutoCloseable {
     }
 
     private Vouched vouch(
-            UserGroups user, JwtContext token, Optional<String> requested, boolean strictNames)
+            UserGroups user, JwtContext token, Optional<String> requested)
             throws Rejection {
         String name = Principals.userOf(user.principal());
         if (requested.isPresent() && !requested.get().equals(name)) {
@@ -182,7 +180,10 @@ final class TrustedIssuers implements AutoCloseable {
         if (leftMs <= 0) {
             throw new Rejection(new Exchange.Failed(name, "the token has expired"));
         }
-        sharedNames.check(name, strictNames);
+        Optional<Exchange.Failed> taken = sharedNames.check(name, "oauth-user-prefix");
+        if (taken.isPresent()) {
+            throw new Rejection(taken.get());
+        }
         return new Vouched(user, leftMs);
     }
 
@@ -205,7 +206,6 @@ final class TrustedIssuers implements AutoCloseable {
 
     void report(FindingReport report) {
         all.forEach(trusted -> trusted.verifier.report(report));
-        sharedNames.report(report);
     }
 
     @Override

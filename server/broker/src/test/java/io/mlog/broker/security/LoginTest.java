@@ -199,6 +199,7 @@ final class LoginTest {
                         BrokerConfig.ofFlags().security(),
                         new Passwords(List.of(), () -> AccessImage.EMPTY),
                         Optional.empty(),
+                        Optional.empty(),
                         new AuditLog(_ -> {}, () -> 0),
                         () -> 0,
                         Unused.workers())) {

@@ -36,6 +36,7 @@ class PasswordChecksTest {
                     CONFIG.security(),
                     new Passwords(CONFIG.node().clusterKeys(), this::access),
                     Optional.empty(),
+                    Optional.empty(),
                     new AuditLog(_ -> {}, () -> nowMs),
                     () -> nowMs,
                     Unused.workers());

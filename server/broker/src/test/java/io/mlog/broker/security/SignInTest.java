@@ -256,10 +256,14 @@ final class SignInTest {
                     Wire admin = other.tls()) {
                 admin.logIn("admin", SecuredBroker.password("admin"));
                 other.addUser("shop");
-                other.tls().withToken(own.token("shop"), false).close();
+                try (Wire shop = other.tls()) {
+                    String message = BearerExchange.messageWith(own.token("shop"));
+                    assertThat(shop.authenticate("OAUTHBEARER", message).toString())
+                            .contains("user with a password");
+                }
                 Await.eventually(() -> findings(admin).contains("PROVIDER_UNREACHABLE"));
                 assertThat(findings(admin))
-                        .contains(never.url(), "SHARED_USER_NAME", "'shop' (accepted")
+                        .contains(never.url(), "SHARED_USER_NAME", "'shop'")
                         .doesNotContain("TOKEN_KEYS_STALE");
 
                 own.down = true;

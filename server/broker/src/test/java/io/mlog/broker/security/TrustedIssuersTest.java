@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.config.BrokerConfig;
-import io.mlog.config.TokenConfig;
+import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.UserGroups;
 import io.mlog.fixtures.TestIssuer;
@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +44,7 @@ final class TrustedIssuersTest {
     }
 
     static TrustedIssuers trusting(AccessImage users, String... settings) {
-        TokenConfig config =
+        SecurityConfig config =
                 BrokerConfig.ofFlags(
                                 Stream.concat(
                                                 Stream.of(
@@ -54,16 +53,10 @@ final class TrustedIssuersTest {
                                                 Stream.of(settings))
                                         .map("--"::concat)
                                         .toArray(String[]::new))
-                        .security()
-                        .oauth()
-                        .orElseThrow();
+                        .security();
         return new TrustedIssuers(
-                config,
-                new SharedNames(
-                        config.sharedUsers(),
-                        users.users()::containsKey,
-                        () -> Set.of("User:admin"),
-                        () -> 0));
+                config.oauth().orElseThrow(),
+                new SharedNames(config, users.users()::containsKey, () -> 0));
     }
 
     /** The user and the groups, or why the token is rejected. */
@@ -173,10 +166,48 @@ final class TrustedIssuersTest {
     }
 
     @Test
-    void anOrdinaryUserMayShareItsNameOnlyWithoutSingleSignOn() {
-        assertThat(withClaims("{'sub':'shop'}")).isEqualTo("User:shop []");
-        assertThat(withClaims("{'sub':'shop'}", "oauth-client-id=console"))
-                .contains("user with a password");
+    void aTokenDoesNotGetTheNameOfAnOrdinaryUserWithAPassword() {
+        assertThat(withClaims("{'sub':'shop'}")).contains("user with a password");
+        assertThat(withClaims("{'sub':'shop'}", "oauth-shared-users=shop"))
+                .isEqualTo("User:shop []");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    CN=billing,O=shop  | or a certificate
+                    cn=billing, o=shop | or a certificate
+                    /O=shop/CN=billing | or a certificate
+                    YW5uIGFubg==       | User:YW5uIGFubg== []
+                    """)
+    void aTokenDoesNotGetTheNameOfACertificate(String name, String expected) {
+        String claims = "{'sub':'%s'}".formatted(name);
+
+        assertThat(withClaims(claims, "tls-certificate=unread.pem", "tls-ca=unread.pem"))
+                .contains(expected);
+        assertThat(withClaims(claims)).isEqualTo("User:%s []", name);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'other':true             | is not verified
+                    'email_verified':false   | is not verified
+                    'email_verified':'false' | is not verified
+                    'email_verified':true    | User:ann@a.test []
+                    'email_verified':'true'  | User:ann@a.test []
+                    'xms_edov':true          | User:ann@a.test []
+                    """)
+    void onlyAVerifiedEmailAddressNamesAUser(String mark, String expected) {
+        String claims = "{'email':'ann@a.test',%s}".formatted(mark);
+
+        assertThat(withClaims(claims, "oauth-principal-claim=email")).contains(expected);
+        assertThat(withClaims(claims)).isEqualTo("User:ann []");
     }
 
     @Test

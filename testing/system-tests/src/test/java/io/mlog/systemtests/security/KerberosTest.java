@@ -89,6 +89,7 @@ final class KerberosTest {
         add broker kafka/127.0.0.1
         add other other/localhost
         add Ann Ann
+        add admin admin
         add shop shop/app1
         add stranger stranger/app1
         '%1$s/scripts/runtime' "$PWD/runtime" '%1$s/dist/lib'
@@ -153,7 +154,7 @@ final class KerberosTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stranger/app1, kafka, kerberos-rules", "Ann, other, sasl.kerberos.service.name"})
+    @CsvSource({"stranger/app1, kafka, kerberos-rules", "Ann, other, sasl.kerberos.service.name", "admin, kafka, oauth-shared-users"})
     void aRejectedTicketNamesTheSettingToCheck(String principal, String service, String setting)
             throws Exception {
         try (var producer = producer(principal, service)) {
