@@ -285,7 +285,8 @@ final class RpcAccess {
             case RestoreCluster.Request _ ->
                     caller.requireAccessAdmin("restore a backup, which contains users and ACLs");
             case CreateLink.Request _ -> requireLinkSource(caller, true);
-            case ReverseLink.Request r -> requireLinkSource(caller, r.connection().isPresent() || !r.topics().isEmpty());
+            case ReverseLink.Request r ->
+                    requireLinkSource(caller, r.connection().isPresent() || !r.topics().isEmpty());
             case AlterLink.Request r ->
                     requireLinkSource(
                             caller,
@@ -345,7 +346,8 @@ final class RpcAccess {
     /** A link copies the ACLs of its source for as long as a topic follows that source. */
     private static void requireLinkSource(Caller caller, boolean choosesSource) {
         if (choosesSource) {
-            caller.requireAccessAdmin("choose the source or the topics of a link, which copies ACLs");
+            caller.requireAccessAdmin(
+                    "choose the source or the topics of a link, which copies ACLs");
         } else {
             caller.requireCluster(ALTER);
         }

@@ -78,7 +78,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
                             config,
                             new Passwords(broker.node().clusterKeys(), this::access),
                             issuers,
- config.kerberos().map(settings -> new Kerberos(settings, sharedNames)),
+                            config.kerberos().map(settings -> new Kerberos(settings, sharedNames)),
                             audit,
                             nowMs,
                             workers);

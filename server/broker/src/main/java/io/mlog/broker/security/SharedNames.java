@@ -61,7 +61,8 @@ final class SharedNames {
     private boolean isTaken(String user) {
         return hasPassword.test(user)
                 || (acceptsCertificates
-                        && SUBJECT.matcher(Principals.normalized(Principals.ofUser(user))).matches());
+                        && SUBJECT.matcher(Principals.normalized(Principals.ofUser(user)))
+                                .matches());
     }
 
     private synchronized void remember(String user) {

@@ -157,8 +157,7 @@ final class TrustedIssuers implements AutoCloseable {
         return new TokenClaims(token.getJwtClaims().getClaimsMap(), Objects.toString(type, ""));
     }
 
-    private Vouched vouch(
-            UserGroups user, JwtContext token, Optional<String> requested)
+    private Vouched vouch(UserGroups user, JwtContext token, Optional<String> requested)
             throws Rejection {
         String name = Principals.userOf(user.principal());
         if (requested.isPresent() && !requested.get().equals(name)) {

@@ -34,7 +34,15 @@ final class AccessAdminTest {
     private static final String DENIED = "CLUSTER_AUTHORIZATION_FAILED";
     private static final String OPEN_CLUSTER = "acls=on allow-everyone-if-no-acl-found=true";
     private static final List<Acl> ACL =
-            List.of(new Acl(ResourceType.TOPIC, "orders", false, "User:ann", "*", Operation.READ, true));
+            List.of(
+                    new Acl(
+                            ResourceType.TOPIC,
+                            "orders",
+                            false,
+                            "User:ann",
+                            "*",
+                            Operation.READ,
+                            true));
     private static final List<RoleMember> MEMBER = List.of(new RoleMember("ops", "User:ann"));
 
     private static final List<RpcRequest<?>> DIRECT =
@@ -170,7 +178,8 @@ final class AccessAdminTest {
     }
 
     private static AlterUser.Request password(String user) {
-        return new AlterUser.Request(user, List.of(AlterUser.Salted.of(ScramMechanism.SHA_256, "other")));
+        return new AlterUser.Request(
+                user, List.of(AlterUser.Salted.of(ScramMechanism.SHA_256, "other")));
     }
 
     private static Future<Void> setPassword(Admin kafka, String user) {

@@ -133,8 +133,8 @@ final class RequestAccessTest {
     }
 
     @Test
-    void resourcesWithoutAclsAllowEveryRequestExceptThoseOfBrokers(@TempDir Path folder)
-            throws Exception {
+    void resourcesWithoutAclsAllowEveryRequestExceptThoseOfBrokersAndAccessAdmins(
+            @TempDir Path folder) throws Exception {
         try (var open =
                 new SecuredBroker(
                         folder,
@@ -151,13 +151,22 @@ final class RequestAccessTest {
                             .noneMatch(answer -> answer.contains("AUTHORIZATION_FAILED"));
                 }
             }
+            List<String> denied = new ArrayList<>();
             for (Row row : Needs.JSON) {
                 if (row.needs().contains("CLUSTER_ACTION CLUSTER")) {
                     assertThat(send(open, jsonOf(row))).contains("CLUSTER_AUTHORIZATION_FAILED");
-                } else if (!row.request().equals("AlterAcls")) {
-                    assertThat(send(open, jsonOf(row))).doesNotContain("AUTHORIZATION_FAILED");
+                } else if (send(open, jsonOf(row)).contains("AUTHORIZATION_FAILED")) {
+                    denied.add(row.request());
                 }
             }
+            assertThat(denied)
+                    .containsExactlyInAnyOrder(
+                            "AlterRoles",
+                            "AlterUser",
+                            "AlterAcls",
+                            "RestoreCluster",
+                            "CreateLink",
+                            "ReverseLink");
             assertThat(ofBrokers).isNotEmpty();
             for (String acl : List.of("ALLOW ALL GROUP other", "ALLOW ALL CLUSTER kafka-cluster")) {
                 open.addAcls("ANONYMOUS", List.of(acl));

@@ -154,7 +154,11 @@ final class KerberosTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stranger/app1, kafka, kerberos-rules", "Ann, other, sasl.kerberos.service.name", "admin, kafka, oauth-shared-users"})
+    @CsvSource({
+        "stranger/app1, kafka, kerberos-rules",
+        "Ann, other, sasl.kerberos.service.name",
+        "admin, kafka, oauth-shared-users"
+    })
     void aRejectedTicketNamesTheSettingToCheck(String principal, String service, String setting)
             throws Exception {
         try (var producer = producer(principal, service)) {
