@@ -2,7 +2,7 @@ package io.mlog.config;
 
 /** What the console offers. */
 public enum ConsoleMode {
-    /** FULL on a broker that listens on loopback, and for whoever has logged in; else READ. */
+    /** FULL for direct requests to a broker on loopback and for authenticated users; else READ. */
     AUTO,
     FULL,
     READ,

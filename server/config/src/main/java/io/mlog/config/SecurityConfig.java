@@ -57,7 +57,10 @@ public record SecurityConfig(
 
     /** What the record routes and the schema registry allow over HTTP. */
     public enum HttpApi {
-        /** FULL, but anonymous callers get no more than a console that is set to READ or OFF. */
+        /**
+         * FULL, but anonymous callers get no more than a console that is set to READ or OFF, and
+         * READ through a proxy to a broker on loopback.
+         */
         AUTO,
         FULL,
         READ,

@@ -201,7 +201,7 @@ public final class SecuritySettings {
                             "http-api",
                             HttpApi.AUTO,
                             HttpApi.class,
-                            "Access to the record routes and the schema registry over HTTP. full: read and change; read: read only; off: disabled; auto: full, but anonymous callers get read with console=read and off with console=off.")
+                            "Access to the record routes and the schema registry over HTTP. full: read and change; read: read only; off: disabled; auto: full, but anonymous callers get off with console=off, and read with console=read or through a proxy to a broker on loopback.")
                     .with(INHERITED);
     public static final Setting<NodeConfig.Sealing> SEALING =
             choice(

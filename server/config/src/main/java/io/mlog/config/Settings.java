@@ -541,7 +541,7 @@ public final class Settings {
                             "console",
                             ConsoleMode.AUTO,
                             ConsoleMode.class,
-                            "Web console mode. full: view and change; read: view only; off: disabled; auto: full on loopback and for authenticated users, otherwise read.")
+                            "Web console mode. full: view and change; read: view only; off: disabled; auto: full on loopback without a proxy and for authenticated users, otherwise read.")
                     .with(INHERITED);
 
     public static final Setting<LogFormat> LOG_FORMAT =

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +21,19 @@ import java.util.stream.Stream;
  * name lead here (DNS rebinding), and is then told by that name. Immutable.
  */
 final class HostNames {
+    private static final List<String> PROXY_HEADERS =
+            List.of(
+                    "forwarded",
+                    "via",
+                    "x-forwarded-for",
+                    "x-forwarded-host",
+                    "x-forwarded-proto",
+                    "x-real-ip");
+    private static final Pattern LOOPBACK =
+            Pattern.compile("127(\\.\\d+){3}|\\[::1]|.+\\.localhost");
+
     private final Set<String> names = new HashSet<>(Set.of("localhost"));
+    private final Set<String> localNames;
     private final List<PublicUrl> urls;
     private final boolean loopback;
 
@@ -37,6 +50,7 @@ final class HostNames {
         config.network()
                 .advertisedClientAddress()
                 .ifPresent(address -> names.add(normal(address.host())));
+        localNames = Set.copyOf(names);
         config.security().httpHosts().forEach(host -> names.add(normal(host)));
         urls = config.security().httpUrls();
         urls.forEach(url -> names.add(normal(url.host())));
@@ -48,9 +62,35 @@ final class HostNames {
         return loopback;
     }
 
+    /**
+     * Whether a proxy may have brought this request from another machine to a broker on loopback.
+     * Some proxies add no header, so the setting {@code http-urls} counts for every request.
+     *
+     * @param listedOrigin whether {@code http-origins} lists the page that has sent the request
+     */
+    boolean isProxiedToLoopback(RequestHead head, boolean listedOrigin) {
+        String origin = head.headers().get("origin", "");
+        return loopback
+                && (!urls.isEmpty()
+                        || PROXY_HEADERS.stream().anyMatch(head.headers()::contains)
+                        || !isLocal(head.host())
+                        || !(origin.isEmpty()
+                                || listedOrigin
+                                || isLocal(origin.replaceFirst("^\\w+://", ""))));
+    }
+
+    private boolean isLocal(String hostAndPort) {
+        String name = nameOf(hostAndPort);
+        return localNames.contains(name) || LOOPBACK.matcher(name).matches();
+    }
+
+    private static String nameOf(String hostAndPort) {
+        return normal(hostAndPort.replaceFirst(":\\d*$", ""));
+    }
+
     /** Whether a header Host names this broker, with whatever port. */
     boolean isOwn(String header) {
-        String name = normal(header.replaceFirst(":\\d*$", ""));
+        String name = nameOf(header);
         return names.contains(name)
                 || NetUtil.isValidIpV4Address(name)
                 || NetUtil.isValidIpV6Address(name);

@@ -240,7 +240,13 @@ final class HttpAccess {
                 who,
                 console == ConsoleMode.FULL
                         || (console == ConsoleMode.AUTO
-                                && (hosts.listensOnLoopback() || !who.isAnonymous())));
+                                && (!who.isAnonymous()
+                                        || (hosts.listensOnLoopback() && !isProxied(head)))));
+    }
+
+    private boolean isProxied(RequestHead head) {
+        return hosts.isProxiedToLoopback(
+                head, listedOrigin(head.headers().get("origin", "")).isPresent());
     }
 
     private Verdict admitToApi(HttpRoutes.Api api, RequestHead head, HttpLogins.Identity who) {
@@ -248,7 +254,7 @@ final class HttpAccess {
         if (!logins.usesAuthorization(api, head) && !hosts.isOwn(head.host())) {
             return new Answered(deny(api, head, 421, HostNames.unknown(head.host())));
         }
-        HttpApi mode = modeFor(who);
+        HttpApi mode = modeFor(who, head);
         boolean onlyReads =
                 head.isPost()
                         ? api.postOnlyReads(head.uri().encodedPath())
@@ -261,13 +267,14 @@ final class HttpAccess {
         return new Admitted(who, mode != HttpApi.READ);
     }
 
-    private HttpApi modeFor(HttpLogins.Identity who) {
+    private HttpApi modeFor(HttpLogins.Identity who, RequestHead head) {
         HttpApi set = security.config().httpApi();
         if (set != HttpApi.AUTO || !who.isAnonymous()) {
             return set;
         }
         return switch (console) {
-            case AUTO, FULL -> HttpApi.FULL;
+            case AUTO -> isProxied(head) ? HttpApi.READ : HttpApi.FULL;
+            case FULL -> HttpApi.FULL;
             case READ -> HttpApi.READ;
             case OFF -> HttpApi.OFF;
         };
@@ -277,8 +284,12 @@ final class HttpAccess {
         String state = mode == HttpApi.OFF ? "disabled" : "read-only";
         String value = mode.name().toLowerCase(Locale.ROOT);
         return security.config().httpApi() == HttpApi.AUTO
-                ? "the HTTP API is %s for anonymous callers because of console=%s: authenticate, or set http-api=full on the broker"
-                        .formatted(state, value)
+                ? "the HTTP API is %s for anonymous callers because of %s: authenticate, or set http-api=full on the broker"
+                        .formatted(
+                                state,
+                                console == ConsoleMode.AUTO
+                                        ? "a reverse proxy"
+                                        : "console=" + value)
                 : "the HTTP API is %s on this broker (http-api=%s)".formatted(state, value);
     }
 

@@ -37,7 +37,9 @@ class HttpExchangeTest {
 
     private ApiFixture fixture =
             new ApiFixture(
-                    "--http-origins=https://App.test:443/", "--http-urls=https://ops.test/schemas");
+                    "--http-origins=https://App.test:443/",
+                    "--http-urls=https://ops.test/schemas",
+                    "--http-api=full");
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private EmbeddedChannel channel = connect();
 

@@ -252,6 +252,33 @@ class HttpSiteTest implements Frontends, Pages {
                 .isEqualTo(status);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--rpc-port=9094, host: localhost:8080, true",
+        "--rpc-port=9094, host: [::1]:9094, true",
+        "--rpc-port=9094, origin: http://127.0.0.1:9094, true",
+        "--rpc-port=9094, x-forwarded-for: 192.0.2.1, false",
+        "--rpc-port=9094, forwarded: for=192.0.2.1, false",
+        "--rpc-port=9094, via: 1.1 proxy, false",
+        "--rpc-port=9094, host: 192.0.2.1, false",
+        "--rpc-port=9094, origin: https://ops.test, false",
+        "--http-hosts=ops.test, host: ops.test, false",
+        "--http-hosts=ops.test, host: localhost, true",
+        "--http-urls=https://ops.test, host: localhost, false",
+        "--http-origins=https://app.test, origin: https://app.test, true",
+        "--console=full, x-forwarded-for: 192.0.2.1, true"
+    })
+    void throughAProxyToLoopbackAnonymousVisitorsOnlyRead(
+            String flag, String header, boolean mayChange) {
+        start(flag);
+
+        assertThat(text(ask("POST", "/api/x", "", OWN_PAGE, header)))
+                .endsWith(mayChange ? "may change" : "reads");
+        assertThat(text(ask("POST", "/v1/topics/orders/records", "", OWN_PAGE, header)))
+                .contains(mayChange ? "may change" : "because of a reverse proxy");
+        assertThat(get("/v1/topics", OWN_PAGE, header).status()).isEqualTo(200);
+    }
+
     @Test
     void aRejectionNamesTheHeaderAndTheSetting() {
         assertThat(text(ask("POST", "/api/x", "", "origin: http://ops.test")))

@@ -55,7 +55,7 @@ final class ConsoleBehindNginxTest extends ConsoleTest {
                     .see("add the console's URL to the setting http-urls");
 
             broker.stop();
-            broker.flag("--http-urls", site).start();
+            broker.flag("--http-urls", site, "--console", "full").start();
 
             createTopic(browser.visit(site + "/topics")).play("closed").see("Produce record…");
         }
