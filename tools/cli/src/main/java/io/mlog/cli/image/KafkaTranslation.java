@@ -123,7 +123,7 @@ public final class KafkaTranslation {
         Path chosen =
                 volumes.existing(releasedLogDir, logDir())
                         .or(() -> inVolume)
-                        .orElseGet(() -> volumes.released(releasedLogDir));
+                        .orElseGet(volumes::defaultVolume);
         if (inVolume.isPresent() && !inVolume.get().equals(chosen)) {
             String advice =
                     new ImageDirectory(inVolume.get()).hasData()

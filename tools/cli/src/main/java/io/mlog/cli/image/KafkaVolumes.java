@@ -43,11 +43,6 @@ final class KafkaVolumes {
                 .or(this::usualVolume);
     }
 
-    /** The directory that release 0.2.0 chooses. */
-    Path released(Optional<Path> releasedLogDir) {
-        return releasedLogDir.orElseGet(this::releasedDefault);
-    }
-
     /**
      * The directory that already has a broker's data. The choice of release 0.2.0 comes first.
      *
@@ -56,10 +51,12 @@ final class KafkaVolumes {
      */
     Optional<Path> existing(Optional<Path> releasedLogDir, Optional<Path> logDir) {
         return Stream.of(
-                        Stream.of(released(releasedLogDir)),
+                        Stream.of(releasedLogDir.orElseGet(this::defaultVolume)),
                         logDir.stream(),
                         inVolume(logDir).stream(),
-                        releasedLogDir.isPresent() ? Stream.<Path>of() : usualDirectories())
+                        releasedLogDir.isPresent()
+                                ? Stream.of(defaultVolume())
+                                : usualDirectories())
                 .flatMap(each -> each)
                 .filter(directory -> new ImageDirectory(directory).hasData())
                 .findFirst();
@@ -97,8 +94,8 @@ final class KafkaVolumes {
         return Optional.empty();
     }
 
-    /** Release 0.2.0 recognizes a volume by its device. */
-    private Path releasedDefault() {
+    /** The image's own volume, or Kafka's if it is on another device, as in release 0.2.0. */
+    Path defaultVolume() {
         try {
             Object device = Files.getAttribute(root.resolve(KAFKAS), "unix:dev");
             return root.resolve(device.equals(Files.getAttribute(root, "unix:dev")) ? OWN : KAFKAS);

@@ -40,7 +40,8 @@ final class ImageDirectoryTest {
                     /bitnami                 | MLOG_DATA_DIR=~/own            | own
                     /bitnami                 | KAFKA_CFG_LOG_DIRS=~/bitnami/x | bitnami/x
                     /var/lib/kafka/data      | KAFKA_LOG_DIRS=~/tmp/logs      | var/lib/kafka/data
-                    /other                   | KAFKA_LOG_DIRS=~/tmp/logs      | tmp/logs
+                    /other                   | KAFKA_LOG_DIRS=~/tmp/logs      | var/lib/mlog
+                    /other                   | KAFKA_LOG_DIRS=~/other/a,~/b   | other/a
                     /other                   | KAFKA_CFG_LOG_DIRS=~/tmp/logs  | var/lib/mlog
                     """)
     void theDataGoesIntoTheVolumeAndIsFoundThereAgain(
@@ -68,6 +69,27 @@ final class ImageDirectoryTest {
                 .singleElement()
                 .asString()
                 .contains(path("bitnami/kafka/data") + " is not used");
+    }
+
+    @Test
+    void existingDataOutsideTheVolumesIsStillUsed() throws IOException {
+        container.mount();
+        container.write("tmp/logs/raft/log", "");
+
+        assertThat(start("KAFKA_LOG_DIRS=~/tmp/logs").storage().dataDir())
+                .isEqualTo(path("tmp/logs"));
+    }
+
+    @Test
+    void aVolumeThatIsAddedLaterDoesNotHideTheData() throws IOException {
+        container.mount();
+        start("KAFKA_LOG_DIRS=~/tmp/logs");
+        container.mount("/tmp/logs");
+
+        BrokerConfig config = start("KAFKA_LOG_DIRS=~/tmp/logs");
+
+        assertThat(config.storage().dataDir()).isEqualTo(path("var/lib/mlog"));
+        assertThat(config.settings().ignored()).singleElement().asString().contains("is not used");
     }
 
     @Test

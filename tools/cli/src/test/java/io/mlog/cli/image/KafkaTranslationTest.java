@@ -79,7 +79,6 @@ final class KafkaTranslationTest {
                     KAFKA_LOG_RETENTION_HOURS=-1                                  | retention-ms       | -1
                     KAFKA_LOG_RETENTION_HOURS=2 KAFKA_LOG_RETENTION_MINUTES=1     | retention-ms       | 60000
                     KAFKA_LOG_RETENTION_HOURS=2 KAFKA_LOG_RETENTION_MS=5          | retention-ms       | 5
-                    KAFKA_LOG_DIRS=/none/a,/none/b                                | data-dir           | /none/a
                     KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://b:1                    | listeners          | PLAINTEXT://:1
                     KAFKA_LISTENERS=PLAINTEXT://:1,CONTROLLER://:2                | listeners          | PLAINTEXT://:1
                     PLAIN THREE                                                   | peer               | a:9093,b:9093,c:9093
