@@ -13,6 +13,9 @@ replicas: 3
 
 # Further broker settings by name, such as retention-ms: 604800000.
 settings: {}
+# Settings whose values come from Secrets, such as oauth-client-secret: {name: sso, key: client-secret}.
+# Keys and passwords are rejected in settings, because everyone who can read a pod could read them.
+secretSettings: {}
 
 security:
   # false turns off TLS, authentication and ACLs. Anyone who can reach a pod then has full access.
@@ -69,8 +72,9 @@ resources:
   limits:
     memory: 2Gi
 
-# Brokers prefer separate nodes and zones. With true, a pod stays Pending instead of sharing a node with another broker.
-oneBrokerPerNode: false
+# A pod stays Pending instead of sharing a node with another broker. With false, brokers only prefer separate nodes, so
+# the loss of one node can take all replicas of a partition.
+oneBrokerPerNode: true
 
 # Uses each pod's zone as the broker's rack. Kubernetes copies the zone to pods from version 1.35 on.
 zonesAsRacks: true

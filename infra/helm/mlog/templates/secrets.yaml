@@ -1,4 +1,12 @@
 {{- /* Generated secrets are created once. They outlive the release, as the volumes do. */ -}}
+{{- with .Values.security }}
+{{- /* A list from the API server is never an empty map, even if it has no items or its namespace is missing. */}}
+{{- if and .enabled (not (and .existingSecret .existingTlsSecret)) }}
+{{- if not (lookup "v1" "Secret" $.Release.Namespace "") }}
+{{- fail "the chart is rendered without access to the cluster, so each rendering would replace the cluster key and the CA: create both Secrets as docs/operations/kubernetes.md describes, and set security.existingSecret and security.existingTlsSecret. For a dry run, use --dry-run=server" }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- if and .Values.security.enabled (not .Values.security.existingSecret) }}
 {{- $stored := (lookup "v1" "Secret" .Release.Namespace (include "mlog.secret" .)).data | default dict }}
 apiVersion: v1

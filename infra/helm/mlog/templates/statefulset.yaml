@@ -60,10 +60,31 @@
 {{- else if $store -}}
   {{- fail "remote.store must be s3://BUCKET/PREFIX or file:///PATH" -}}
 {{- end -}}
-{{- if hasKey .Values.settings "remote-secret-key" -}}
-  {{- fail "settings.remote-secret-key would be readable in the pod's specification: use remote.existingSecret" -}}
+{{- $secrets := dict -}}
+{{- if .Values.security.enabled -}}
+  {{- range list "cluster-key" "metrics-token" -}}
+    {{- $_ = set $secrets . (dict "name" (include "mlog.secret" $) "key" .) -}}
+  {{- end -}}
 {{- end -}}
+{{- if $hasKeys -}}
+  {{- range list "access-key" "secret-key" -}}
+    {{- $_ = set $secrets (printf "remote-%s" .) (dict "name" $remote.existingSecret "key" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- range $setting, $source := .Values.secretSettings -}}
+  {{- if not (and (kindIs "map" $source) $source.name $source.key) -}}
+    {{- fail (printf "secretSettings.%s must name a Secret and its key: write {name: SECRET, key: KEY}" $setting) -}}
+  {{- end -}}
+  {{- $_ = set $secrets $setting $source -}}
+{{- end -}}
+{{- $confidential := list "cluster-key" "jaas-users" "metrics-token" "oauth-client-secret" "remote-access-key"
+  "remote-secret-key" "tls-ca-password" "tls-key-password" -}}
 {{- range $setting, $value := .Values.settings -}}
+  {{- $plainName := regexReplaceAll "[_.]" (lower $setting) "-" -}}
+  {{- if and (has $plainName $confidential) (not (kindIs "invalid" $value)) -}}
+    {{- $instead := hasPrefix "remote-" $plainName | ternary "remote.existingSecret" "secretSettings" -}}
+    {{- fail (printf "settings.%s would be readable in the pod's specification: use %s" $setting $instead) -}}
+  {{- end -}}
   {{- if and (contains "." $setting) $.Release.IsInstall -}}
     {{- fail (printf "settings has the Kafka name %s: use mlog's name from docs/reference/settings.md" $setting) -}}
   {{- else if and (kindIs "map" $value) $.Release.IsInstall -}}
@@ -147,17 +168,9 @@ spec:
             - name: MLOG_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}
-            {{- if .Values.security.enabled }}
-            - name: MLOG_CLUSTER_KEY
-              valueFrom: {secretKeyRef: {name: {{ include "mlog.secret" . }}, key: cluster-key}}
-            - name: MLOG_METRICS_TOKEN
-              valueFrom: {secretKeyRef: {name: {{ include "mlog.secret" . }}, key: metrics-token}}
-            {{- end }}
-            {{- if $hasKeys }}
-            - name: MLOG_REMOTE_ACCESS_KEY
-              valueFrom: {secretKeyRef: {name: {{ $remote.existingSecret | quote }}, key: access-key}}
-            - name: MLOG_REMOTE_SECRET_KEY
-              valueFrom: {secretKeyRef: {name: {{ $remote.existingSecret | quote }}, key: secret-key}}
+            {{- range $setting, $source := $secrets }}
+            - name: MLOG_{{ $setting | upper | replace "-" "_" }}
+              valueFrom: {secretKeyRef: {name: {{ $source.name | quote }}, key: {{ $source.key | quote }}}}
             {{- end }}
           ports:
             - {name: kafka, containerPort: 9092}

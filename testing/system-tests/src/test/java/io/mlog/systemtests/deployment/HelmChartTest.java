@@ -44,6 +44,7 @@ final class HelmChartTest {
     private static final int PODS = 32;
     private static final int OUTSIDE = 33;
     private static final String INSECURE = "--set security.enabled=false";
+    private static final String SHARED_NODES = "--set oneBrokerPerNode=false";
     private static final String NODE_PORTS =
             INSECURE + ",external.enabled=true,external.type=NodePort,external.domain=outside.test";
     private static final String OPTIONS =
@@ -90,7 +91,7 @@ final class HelmChartTest {
     void brokersUseAsManyNodesAndZonesAsThereAre(String name, String nodes, String used)
             throws Exception {
         kubernetes.create(name, nodes);
-        kubernetes.deploy(CHART, INSECURE);
+        kubernetes.deploy(CHART, INSECURE + " " + SHARED_NODES);
 
         assertThat(kubernetes.awaitNodes(3))
                 .contains(used.split(" "))
@@ -98,10 +99,10 @@ final class HelmChartTest {
     }
 
     @Test
-    void withOneBrokerPerNodeAPodWaitsForADrainedNode() throws Exception {
+    void byDefaultAPodWaitsForADrainedNode() throws Exception {
         kubernetes.create("strict", "large one two");
         kubernetes.shell("kubectl drain strict-two");
-        kubernetes.deploy(CHART, INSECURE + ",oneBrokerPerNode=true");
+        kubernetes.deploy(CHART, INSECURE);
         assertThat(kubernetes.awaitNodes(2)).containsExactlyInAnyOrder("large", "one");
         kubernetes.awaitUnschedulable("anti-affinity");
 
@@ -278,7 +279,7 @@ final class HelmChartTest {
         install("budget", "", 3);
         String secrets = "kubectl get secret mlog mlog-ca -o 'jsonpath={.items[*].data}'";
         String before = kubernetes.shell(secrets);
-        kubernetes.deploy(CHART, "");
+        kubernetes.deploy(CHART, SHARED_NODES);
         assertThat(kubernetes.shell(secrets)).contains("cluster-key").isEqualTo(before);
 
         kubernetes.shell(
@@ -293,6 +294,16 @@ final class HelmChartTest {
 
         assertThat(kubernetes.shell(evict.formatted("mlog-0"))).contains("Success");
         assertThat(kubernetes.shell(evict.formatted("mlog-1"))).contains("disruption budget");
+    }
+
+    @Test
+    void anInstallationIntoANewNamespaceGeneratesTheSecrets() throws Exception {
+        kubernetes.shell(
+                "helm install mlog '%s' --namespace fresh --create-namespace --set replicas=0"
+                        .formatted(CHART));
+
+        assertThat(kubernetes.shell("kubectl -n fresh get secret mlog -o 'jsonpath={.data}'"))
+                .contains("cluster-key");
     }
 
     @Test
@@ -345,7 +356,7 @@ final class HelmChartTest {
     /** Installs the chart with a zone for each pod. */
     private void install(String namespace, String options, int pods) throws Exception {
         kubernetes.create(namespace, "large");
-        kubernetes.deploy(CHART, options);
+        kubernetes.deploy(CHART, SHARED_NODES + " " + options);
         kubernetes.awaitNodes(pods);
         for (int n = 0; n < pods; n++) {
             // Kubernetes copies this label from the node from 1.35 on.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.config.Setting;
 import io.mlog.config.Settings;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,6 +111,51 @@ final class HelmValuesTest {
     }
 
     @Test
+    void brokersNeverShareANodeByDefault() throws Exception {
+        String required = "requiredDuringSchedulingIgnoredDuringExecution";
+
+        assertThat(render("{}"))
+                .containsPattern(
+                        required
+                                + ": - labelSelector: [^{}]{1,120} topologyKey: kubernetes.io/hostname");
+        assertThat(render("oneBrokerPerNode: false")).doesNotContain(required);
+    }
+
+    @Test
+    void aRenderingWithoutTheClusterGeneratesNoSecret() throws Exception {
+        Launch helm = DeploymentTools.launch(folder, "helm", "template", CHART);
+        String keys = "--set=security.existingSecret=keys";
+        String tls = "--set=security.existingTlsSecret=tls";
+
+        for (Launch incomplete : List.of(helm, helm.with(keys), helm.with(tls))) {
+            assertThat(Commands.run(Hosts.LIMIT, incomplete).err())
+                    .contains("would replace the cluster key");
+        }
+        assertThat(Commands.run(Hosts.LIMIT, helm.with(keys, tls)).ok().out())
+                .contains("{name: \"keys\", key: \"cluster-key\"}")
+                .doesNotContain("kind: Secret");
+    }
+
+    @Test
+    void aSecretSettingComesOnlyFromASecret() throws Exception {
+        List<String> names =
+                Settings.all().stream()
+                        .filter(setting -> setting.kind().isSecret())
+                        .map(Setting::name)
+                        .toList();
+
+        assertThat(names).contains("cluster-key", "oauth-client-secret");
+        for (String name : names) {
+            assertThat(template("--set", "settings." + name + "=dummy").err())
+                    .as(name)
+                    .contains("readable in the pod's specification");
+        }
+        assertThat(render("secretSettings: {oauth-client-secret: {name: sso, key: own}}"))
+                .contains(
+                        "MLOG_OAUTH_CLIENT_SECRET valueFrom: {secretKeyRef: {name: 'sso', key: 'own'}}");
+    }
+
+    @Test
     void nodePortsFollowTheValues() throws Exception {
         assertThat(render(NODE_PORTS.formatted("port: 31090")))
                 .contains("nodePort: 31090", "nodePort: 31092", "outside.test:$((31090 + ");
@@ -133,6 +179,8 @@ final class HelmValuesTest {
                     remote.store=file:///mnt/store                  | requires remote.existingClaim
                     remote.store=logs                               | must be s3://BUCKET/PREFIX
                     settings.remote-secret-key=dummysecret          | use remote.existingSecret
+                    settings.CLUSTER_KEY=dummysecret                | use secretSettings
+                    secretSettings.cluster-key=dummysecret          | must name a Secret
                     serviceAccount.annotations.role=writer          | requires serviceAccount.create
                     settings.log\\.retention\\.hours=1              | Kafka name log.retention.hours
                     settings.log.retention.hours=1                  | settings.log is a map
