@@ -5,6 +5,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.FetchBatch;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe, but only one heartbeat may be in progress at a time.
  */
 public final class ShareMember {
+    private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
     private static final long LEAVE_TIMEOUT_MS = 2000;
     private static final Duration NO_TOPICS_INTERVAL = Duration.ofSeconds(1);
     private static final long LEADERS_MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -62,6 +64,9 @@ public final class ShareMember {
     private final AtomicInteger turn = new AtomicInteger(memberId.hashCode());
     private volatile int epoch = GroupHeartbeat.JOIN;
     private volatile boolean left;
+
+    /** Reading needs no permission for the group's configs, and each denial is audited. */
+    private volatile boolean configsDenied;
 
     /** The topics to read, which the last heartbeat has subscribed to. */
     private volatile List<String> topics = List.of();
@@ -105,7 +110,37 @@ public final class ShareMember {
     }
 
     private CompletableFuture<Duration> beat(ClusterCaller caller, int sentEpoch) {
-        return subscription.resolve(caller).thenCompose(found -> beat(caller, sentEpoch, found));
+        return subscription
+                .resolve(caller)
+                .thenCompose(found -> withoutDeadLetters(caller, found))
+                .thenCompose(found -> beat(caller, sentEpoch, found));
+    }
+
+    /** A pattern that matches the group's dead-letter topic would deliver a failed job forever. */
+    private CompletableFuture<List<String>> withoutDeadLetters(
+            ClusterCaller caller, List<String> found) {
+        if (!subscription.isPattern() || configsDenied) {
+            return CompletableFuture.completedFuture(found);
+        }
+        return caller.any(
+                        new DescribeConfigs.Request(Optional.of(group)),
+                        RetryPolicy.ALWAYS,
+                        caller.requestDeadline())
+                .thenApply(response -> {
+                    List<String> rest = new ArrayList<>(found);
+                    response.configs().stream()
+                            .filter(config -> config.name().equals(DEAD_LETTER_TOPIC))
+                            .forEach(config -> rest.remove(config.value().orElse("").strip()));
+                    return rest;
+                })
+                .exceptionallyCompose(failure -> {
+                    configsDenied =
+                            MlogException.causeOf(failure) instanceof MlogException error
+                                    && error.code() == ErrorCode.GROUP_AUTHORIZATION_FAILED;
+                    return configsDenied
+                            ? CompletableFuture.completedFuture(found)
+                            : CompletableFuture.failedFuture(failure);
+                });
     }
 
     private CompletableFuture<Duration> beat(

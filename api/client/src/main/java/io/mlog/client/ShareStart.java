@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Where a share group starts to read a topic. The group config {@code share.auto.offset.reset}
- * decides that at the group's first fetch, and its default is {@code latest}. The methods block,
- * and throw {@link MlogException}.
+ * decides that at the group's first fetch. A group that this client creates gets {@code earliest},
+ * and one that a Kafka client creates has {@code latest}. The methods block, and throw {@link
+ * MlogException}.
  */
 public final class ShareStart {
     private static final String CONFIG = "share.auto.offset.reset";
@@ -47,9 +48,9 @@ public final class ShareStart {
     }
 
     /**
-     * Makes a new group start at the earliest offset, by setting its config. Call it before the
-     * first poll. It never rewinds a group: it does nothing if the group has already read the
-     * topic.
+     * Makes a group that a Kafka client has created, or will create, start at the earliest offset,
+     * by setting its config. Call it before the first poll. It never rewinds a group: it does
+     * nothing if the group has already read the topic.
      *
      * @throws MlogException INVALID_CONFIG if the group would start elsewhere and is not new,
      *     because it reads other topics or has its own value for the config
@@ -67,21 +68,14 @@ public final class ShareStart {
         }
         DescribeConfigs.Response configs = client.describeGroupConfigs(group);
         if (!isEarliest(configs)) {
-            if (!started.isEmpty()
-                    || config(configs)
-                            .filter(config -> config.source().equals("group"))
-                            .isPresent()) {
+            if (!started.isEmpty() || isSet(configs)) {
                 throw new MlogException(
                         ErrorCode.INVALID_CONFIG,
                         ("share group %s is not new, and does not start new topics at their beginning:"
                                         + " to change that, set its config %s=%s with 'mlog config --group'")
                                 .formatted(group, CONFIG, EARLIEST));
             }
-            client.alterConfigs(
-                    new AlterConfigs.Request(
-                            Optional.empty(),
-                            Optional.of(group),
-                            Map.of(CONFIG, Optional.of(EARLIEST))));
+            set(client, group, EARLIEST);
         }
         Set<HostPort> checked = new HashSet<>();
         ClusterCaller caller = client.records().caller();
@@ -124,6 +118,33 @@ public final class ShareStart {
                 throw e;
             }
         }
+    }
+
+    /**
+     * Makes a group that does not exist yet start at the latest offset, unless it has its own value
+     * for the config. Call it before a member joins.
+     */
+    public static void atEnd(AdminClient client, String group) {
+        try {
+            client.describeGroup(group);
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+                throw e;
+            }
+            if (!isSet(client.describeGroupConfigs(group))) {
+                set(client, group, "latest");
+            }
+        }
+    }
+
+    private static void set(AdminClient client, String group, String value) {
+        client.alterConfigs(
+                new AlterConfigs.Request(
+                        Optional.empty(), Optional.of(group), Map.of(CONFIG, Optional.of(value))));
+    }
+
+    private static boolean isSet(DescribeConfigs.Response configs) {
+        return config(configs).filter(config -> config.source().equals("group")).isPresent();
     }
 
     /** A leader that has not seen the config yet would start the group at the end. */

@@ -4,7 +4,10 @@ import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
 
-/** Joins a share group, maintains the membership, or leaves the group (KIP-932). */
+/**
+ * Joins a share group, maintains the membership, or leaves the group (KIP-932). A new group gets
+ * the configs of a work queue.
+ */
 public final class ShareGroupHeartbeat {
     private ShareGroupHeartbeat() {}
 

@@ -56,7 +56,8 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ProduceHandler(services, limits, recordClock).addTo(handlers);
         this.fetches = new FetchHandler(services, limits, workers, memory);
         fetches.addTo(handlers);
-        new OffsetHandler(services).addTo(handlers);
+        NewShareGroups newShareGroups = new NewShareGroups(services);
+        new OffsetHandler(services, newShareGroups).addTo(handlers);
         Inspections inspections = new Inspections(services, clock, memory);
         new InspectionHandler(inspections).addTo(handlers);
         new BalanceHandler(services, inspections).addTo(handlers);
@@ -69,7 +70,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ClusterHandler(services, clock).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);
         new GroupHandler(services).addTo(handlers);
-        new ShareRequests(services, limits, workers, memory).addTo(handlers);
+        new ShareRequests(services, newShareGroups, limits, workers, memory).addTo(handlers);
         new TransactionHandler(services).addTo(handlers);
         new ConfigHandler(services).addTo(handlers);
         new ResourceListing(services).addTo(handlers);

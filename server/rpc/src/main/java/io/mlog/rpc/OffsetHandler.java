@@ -36,9 +36,11 @@ import org.jspecify.annotations.Nullable;
 final class OffsetHandler {
     private final Services services;
     private final GroupAnswers groups;
+    private final NewShareGroups newShareGroups;
 
-    OffsetHandler(Services services) {
+    OffsetHandler(Services services, NewShareGroups newShareGroups) {
         this.services = services;
+        this.newShareGroups = newShareGroups;
         this.groups = new GroupAnswers(services);
     }
 
@@ -143,7 +145,14 @@ final class OffsetHandler {
 
     private CompletableFuture<Void> store(GroupCommit offsets, boolean share) {
         return share
-                ? services.groups().setShareOffsets(offsets)
+                ? newShareGroups
+                        .prepare(
+                                offsets.caller().access(),
+                                offsets.group(),
+                                offsets.offsets().keySet().stream()
+                                        .map(TopicPartition::topic)
+                                        .toList())
+                        .thenCompose(_ -> services.groups().setShareOffsets(offsets))
                 : services.groups().commit(offsets);
     }
 

@@ -6,6 +6,7 @@ import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.services.Services;
 import io.mlog.services.groups.GroupHeartbeat;
 import io.mlog.services.security.Caller;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,8 +14,10 @@ import java.util.Optional;
 final class ShareGroupHandler {
     private final Services services;
     private final GroupAnswers groups;
+    private final NewShareGroups newGroups;
 
-    ShareGroupHandler(Services services) {
+    ShareGroupHandler(Services services, NewShareGroups newGroups) {
+        this.newGroups = newGroups;
         this.services = services;
         this.groups = new GroupAnswers(services);
     }
@@ -29,10 +32,15 @@ final class ShareGroupHandler {
                         request.topics(),
                         Optional.empty(),
                         call.groupCaller());
+        // Only a member that joins can create the group.
+        List<String> joined =
+                request.memberEpoch() == 0 ? request.topics().orElseThrow() : List.of();
         groups.answerWhenDone(
                 call,
                 request.group(),
-                services.groups().shareHeartbeat(heartbeat),
+                newGroups
+                        .prepare(call.caller(), request.group(), joined)
+                        .thenCompose(_ -> services.groups().shareHeartbeat(heartbeat)),
                 membership ->
                         new ShareGroupHeartbeat.Response(
                                 membership.memberEpoch(),

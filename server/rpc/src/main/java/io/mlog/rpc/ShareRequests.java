@@ -22,13 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShareRequests {
     private final Services services;
+    private final NewShareGroups newGroups;
     private final RpcLimits limits;
     private final Executor workers;
     private final MemoryBudget memory;
     private volatile @Nullable ShareService started;
 
-    ShareRequests(Services services, RpcLimits limits, Executor workers, MemoryBudget memory) {
+    ShareRequests(
+            Services services,
+            NewShareGroups newGroups,
+            RpcLimits limits,
+            Executor workers,
+            MemoryBudget memory) {
         this.services = services;
+        this.newGroups = newGroups;
         this.limits = limits;
         this.workers = workers;
         this.memory = memory;
@@ -50,7 +57,7 @@ final class ShareRequests {
     private void serve(RpcRequest<?> request, Call call) {
         switch (request) {
             case ShareGroupHeartbeat.Request r ->
-                    new ShareGroupHandler(services).heartbeat(r, call);
+                    new ShareGroupHandler(services, newGroups).heartbeat(r, call);
             case ShareFetch.Request r -> withShares(call, shares -> fetch(shares, r, call));
             case ShareAcknowledge.Request r ->
                     withShares(
@@ -58,7 +65,8 @@ final class ShareRequests {
                             shares ->
                                     new ShareAcknowledgeHandler(shares, services.topics())
                                             .acknowledge(r, call));
-            case DescribeShareOffsets.Request r -> new ShareGroupHandler(services).offsets(r, call);
+            case DescribeShareOffsets.Request r ->
+                    new ShareGroupHandler(services, newGroups).offsets(r, call);
             case DescribeDeliveries.Request r ->
                     withShares(call, shares -> new DeliveriesHandler(shares).describe(r, call));
             case AcceptLoss.Request r -> withShares(call, shares -> acceptLoss(shares, r, call));

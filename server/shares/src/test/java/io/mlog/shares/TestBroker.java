@@ -51,6 +51,10 @@ public final class TestBroker {
     private final Map<ConfigOwner, Map<String, String>> configs = new HashMap<>();
     private final Map<TopicId, KeptTopic> kept = new HashMap<>();
     private final Map<Integer, BrokerImage> brokers = new HashMap<>();
+
+    /** While it is incomplete, this broker lags behind the metadata log. */
+    public CompletableFuture<Boolean> caughtUp = CompletableFuture.completedFuture(true);
+
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     public TestBroker(int id) {
@@ -192,7 +196,7 @@ public final class TestBroker {
         return new ShareContext(
                 id,
                 service,
-                () -> CompletableFuture.completedFuture(image),
+                () -> caughtUp.thenApply(_ -> image),
                 records,
                 stateLogs,
                 () ->

@@ -130,14 +130,20 @@ final class ShareConsumeCommandTest {
     }
 
     @Test
-    void aTerminalIsToldThatANewGroupSkipsOldRecords() throws Exception {
+    void aTerminalIsToldThatAGroupSkipsOldRecords() throws Exception {
+        admin.alterConfigs(
+                new AlterConfigs.Request(
+                        Optional.empty(),
+                        Optional.of("hinted"),
+                        Map.of("share.auto.offset.reset", Optional.of("latest"))));
         produce("hinted", "old");
         try (Child child =
                 Child.start(
                         consume("hinted")
                                 .with("--max", "1")
                                 .env("_JAVA_OPTIONS", "-Dmlog.terminal=2"))) {
-            child.err().awaitLine(LIMIT, "the hint", line -> line.contains("--from-beginning"));
+            child.err()
+                    .awaitLine(LIMIT, "the hint", line -> line.contains("gets only new records"));
             Await.eventually(() -> offsets("hinted").contains("\"startOffset\":1"));
             produce("hinted", "new");
 

@@ -33,7 +33,8 @@ final class ShareViews {
             long deadLettered,
             long discarded,
             Optional<String> deadLetterTopic,
-            ShareProgress.DeadLetters deadLetters) {
+            ShareProgress.DeadLetters deadLetters,
+            boolean waits) {
         static Totals of(ShareProgress share) {
             return new Totals(
                     share.isComplete(),
@@ -45,7 +46,8 @@ final class ShareViews {
                     share.total(Deliveries::deadLettered),
                     share.total(Deliveries::discarded),
                     share.deadLetterTopic(),
-                    share.deadLetters());
+                    share.deadLetters(),
+                    share.waitsForDeadLetters());
         }
     }
 

@@ -127,14 +127,7 @@ public final class EmbeddedBroker {
             createIfAbsent(
                     new DeadLetterConfigs(configs).value(DeadLetterConfigs.TOPIC),
                     QueueDefaults.DEAD_LETTER_TOPIC);
-            List<ConfigChange> changes =
-                    configs.entrySet().stream()
-                            .map(each ->
-                                    new ConfigChange(
-                                            each.getKey(),
-                                            ConfigChange.Operation.SET,
-                                            each.getValue()))
-                            .toList();
+            List<ConfigChange> changes = ConfigChange.setting(configs);
             broker.configs()
                     .change(Caller.UNRESTRICTED, ConfigOwner.group(group), changes, false, false)
                     .join();

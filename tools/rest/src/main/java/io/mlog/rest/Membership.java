@@ -93,14 +93,27 @@ final class Membership {
         caller = request;
     }
 
-    /** Joins, sends heartbeats and leaves. Runs on a thread of its own. */
-    void run(RestMemory memory) {
+    /**
+     * Joins, sends heartbeats and leaves. Runs on a thread of its own.
+     *
+     * @param fromEnd whether a new group starts at the latest offset
+     */
+    void run(RestMemory memory, boolean fromEnd) {
         try {
             int count =
                     clients.with(
                             caller(),
-                            session ->
-                                    session.admin().describeTopic(key.topic).partitions().size());
+                            session -> {
+                                int found =
+                                        session.admin()
+                                                .describeTopic(key.topic)
+                                                .partitions()
+                                                .size();
+                                if (fromEnd) {
+                                    ShareStart.atEnd(session.admin(), key.group);
+                                }
+                                return found;
+                            });
             try (FollowerMemory.Lease _ = memory.forMembership(key.principal, count)) {
                 Duration interval = heartbeat();
                 partitions.complete(count);

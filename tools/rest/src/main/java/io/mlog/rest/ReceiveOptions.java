@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 /**
  * The parameters of a request that receives records for a share group.
  *
- * @param fromStart whether a new group starts at the earliest offset
+ * @param fromStart whether a group that has not read the topic must start at the earliest offset
+ * @param fromEnd whether a new group starts at the latest offset
  */
 record ReceiveOptions(
         String group,
@@ -16,6 +17,7 @@ record ReceiveOptions(
         Duration maxWait,
         Optional<String> worker,
         boolean fromStart,
+        boolean fromEnd,
         boolean decode) {
     static final int MAX_LIMIT = 1000;
 
@@ -30,6 +32,7 @@ record ReceiveOptions(
                 query.word("wait").map(ReadOptions::maxWait).orElse(DEFAULT_WAIT),
                 query.text("worker").filter(name -> !name.isEmpty()).map(ReceiveOptions::worker),
                 query.word("from").map(ReceiveOptions::isStart).orElse(false),
+                query.word("from").map(from -> !isStart(from)).orElse(false),
                 query.flag("decode"));
     }
 

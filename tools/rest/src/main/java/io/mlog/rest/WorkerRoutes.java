@@ -64,7 +64,7 @@ final class WorkerRoutes implements AutoCloseable {
         created.enter();
         threads.execute(() -> {
             try {
-                created.run(memory);
+                created.run(memory, options.fromEnd());
             } finally {
                 remove(key, created);
             }

@@ -12,7 +12,7 @@ final class ShareCommands {
 
     private ShareCommands() {}
 
-    /** Share groups read uncommitted records by default, so the command does too. */
+    /** A share group may read uncommitted records, so the command does too. */
     static Remedy print(TopicPartition partition, long offset) {
         return Remedy.of("consume")
                 .topic(partition.topic())
@@ -55,6 +55,11 @@ final class ShareCommands {
                                 "errors.deadletterqueue.copy.record.enable=true",
                                 "--set",
                                 WAIT));
+    }
+
+    /** Adds what an existing group lacks to be a queue. */
+    static Remedy createQueue(String group, String topic) {
+        return Remedy.of("queue create").topic(topic).option("--group", group);
     }
 
     static Remedy configure(String group, String setting) {

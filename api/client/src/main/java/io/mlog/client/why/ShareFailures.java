@@ -58,8 +58,32 @@ final class ShareFailures {
                             "To use another topic",
                             ShareCommands.configure(
                                     group.group(), "errors.deadletterqueue.topic.name=TOPIC"));
-            case NONE, READY, UNKNOWN -> {}
+            case NONE -> {
+                if (waits()) {
+                    noDeadLetterTopic();
+                }
+            }
+            case READY, UNKNOWN -> {}
         }
+    }
+
+    private void noDeadLetterTopic() {
+        List<TopicPartition> waiting = share.where(each -> each.awaitingDeadLetter() > 0);
+        List<Remedy> steps =
+                share.partitions().stream()
+                        .findFirst()
+                        .map(first ->
+                                List.of(
+                                        ShareCommands.createQueue(
+                                                group.group(), first.partition().topic())))
+                        .orElseGet(() -> ShareCommands.addDeadLetterTopic(group.group()));
+        add(
+                waiting.isEmpty() ? Finding.WARNING : Finding.PROBLEM,
+                FindingCause.DEAD_LETTER_TOPIC,
+                waiting,
+                "the group has no dead-letter topic, so rejected and undeliverable records wait, and will stop their partitions",
+                List.of("To set one up, run as an administrator: " + Remedy.line(steps)),
+                steps);
     }
 
     private void unusable(String fault, String purpose, Remedy repair) {
@@ -89,8 +113,7 @@ final class ShareFailures {
     }
 
     private boolean waits() {
-        return Boolean.parseBoolean(
-                share.configs().getOrDefault("errors.deadletterqueue.wait.enable", "").strip());
+        return share.waitsForDeadLetters();
     }
 
     private Stream<String> leaderReports() {
@@ -155,9 +178,12 @@ final class ShareFailures {
         String condition = "If delivery %s also fails, the record is ".formatted(limit);
         return switch (share.deadLetters()) {
             case NONE ->
-                    List.of(
-                            condition + "discarded, because the group has no dead-letter topic.",
-                            keepAdvice());
+                    waits()
+                            ? List.of(condition + "kept until the group has a dead-letter topic.")
+                            : List.of(
+                                    condition
+                                            + "discarded, because the group has no dead-letter topic.",
+                                    keepAdvice());
             case MISSING, NOT_ENABLED, WRONG_PREFIX ->
                     List.of(
                             condition

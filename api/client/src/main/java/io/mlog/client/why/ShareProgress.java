@@ -72,6 +72,14 @@ public record ShareProgress(
                 .filter(name -> !name.isEmpty());
     }
 
+    /**
+     * Whether failed records wait, instead of being discarded, without a usable dead-letter topic.
+     */
+    public boolean waitsForDeadLetters() {
+        return Boolean.parseBoolean(
+                configs.getOrDefault("errors.deadletterqueue.wait.enable", "").strip());
+    }
+
     /** The sum of a count, such as {@code Deliveries::backlog}, over the reported partitions. */
     public long total(ToLongFunction<Deliveries> count) {
         return partitions.stream()

@@ -28,7 +28,7 @@ public final class OwnGroupConfigs {
                             ConfigDef.Type.BOOLEAN,
                             false,
                             ConfigDef.Importance.MEDIUM,
-                            "Whether records wait, instead of being discarded, while the dead-letter topic is missing or rejects them.")
+                            "Whether records wait, instead of being discarded, while the dead-letter topic is not set, is missing or rejects them.")
                     .define(
                             RETRY_BACKOFF,
                             ConfigDef.Type.INT,

@@ -22,6 +22,13 @@ public record ConfigChange(String name, Operation operation, @Nullable String va
         SUBTRACT
     }
 
+    /** The changes that set these values. */
+    public static List<ConfigChange> setting(Map<String, String> values) {
+        return values.entrySet().stream()
+                .map(each -> new ConfigChange(each.getKey(), Operation.SET, each.getValue()))
+                .toList();
+    }
+
     /** The values that these changes set or append. */
     public static Map<String, String> values(List<ConfigChange> changes) {
         Map<String, String> values = new HashMap<>();

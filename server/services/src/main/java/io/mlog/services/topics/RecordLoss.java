@@ -100,10 +100,11 @@ public record RecordLoss(Map<String, String> before, Map<String, String> after) 
         List<String> reasons = new ArrayList<>();
         boolean hadDeadLetters = new DeadLetterConfigs(before).topic().isPresent();
         boolean hasDeadLetters = new DeadLetterConfigs(after).topic().isPresent();
-        if (!hasDeadLetters && falls(DELIVERY_LIMIT)) {
+        boolean discards = !hasDeadLetters && !isOn(after, WAIT);
+        if (discards && falls(DELIVERY_LIMIT)) {
             reasons.add(fall(DELIVERY_LIMIT) + ", so failed records are discarded sooner");
         }
-        if (hadDeadLetters && !hasDeadLetters) {
+        if (discards && (hadDeadLetters || isOn(before, WAIT))) {
             reasons.add("without a dead-letter topic, failed records are discarded");
         }
         if (hasDeadLetters && turnsOff(DeadLetterConfigs.COPY)) {

@@ -88,6 +88,15 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
         List<DeadLetters.Range> ranges = ascending();
         DeadLetterConfigs configs = settings.deadLetters();
         Optional<String> topic = configs.topic();
+        if (topic.isEmpty() && settings.waitsForDeadLetters()) {
+            Remedy setUp =
+                    Remedy.of("queue create")
+                            .topic(lead.partition().topic())
+                            .option("--group", lead.key().group());
+            reportDeleted();
+            block("the group has no dead-letter topic. To continue, run " + setUp, List.of(setUp));
+            return;
+        }
         if (topic.isEmpty()) {
             discard(ranges, "the group no longer has a dead-letter topic");
             return;

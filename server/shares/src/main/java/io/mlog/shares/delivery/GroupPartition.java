@@ -109,7 +109,7 @@ final class GroupPartition {
         this.onClose = onClose;
         settings = new GroupSettings(lead.key().group(), context.broker().image());
         usedMs = context.nowMs();
-        load = StateLoad.start(context, lead, settings);
+        load = StateLoad.start(context, lead);
         context.whenDone(load, this::loadEnded);
     }
 
@@ -119,6 +119,8 @@ final class GroupPartition {
             return;
         }
         guard(() -> {
+            // The load may have seen newer metadata than this object was notified of.
+            settings.follow(context.broker().image());
             states =
                     new RecordStates(
                             context, lead, settings, memory, state, this::wake, this::fenced);

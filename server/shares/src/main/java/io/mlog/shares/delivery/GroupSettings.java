@@ -17,6 +17,8 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
  * stored in the metadata.
  */
 public final class GroupSettings extends ShareGroupConfigProvider {
+    private static final String NO_TOPIC = "(none)";
+
     private final ConfigOwner owner;
     private Map<String, String> set = Map.of();
     private RetryBackoff backoff = RetryBackoff.NONE;
@@ -97,7 +99,7 @@ public final class GroupSettings extends ShareGroupConfigProvider {
         return text(OwnGroupConfigs.DEAD_LETTER_HEADERS).equalsIgnoreCase("true");
     }
 
-    /** Whether records wait while the dead-letter topic cannot take them. */
+    /** Whether records wait while the group has no dead-letter topic that can take them. */
     boolean waitsForDeadLetters() {
         return text(OwnGroupConfigs.DEAD_LETTER_WAIT).equalsIgnoreCase("true");
     }
@@ -138,6 +140,8 @@ public final class GroupSettings extends ShareGroupConfigProvider {
 
     @Override
     public Optional<String> errorsDLQTopicName(String group) {
-        return deadLetterTopic();
+        // Kafka only tests whether there is a topic, and discards the record otherwise.
+        return deadLetterTopic()
+                .or(() -> waitsForDeadLetters() ? Optional.of(NO_TOPIC) : Optional.empty());
     }
 }

@@ -369,7 +369,8 @@ final class RecordStates implements StateWrites.Listener {
             quickFailures.failedLast(batch);
         }
         if (batch.deliveryState() == RecordState.ARCHIVED.id()
-                && settings.deadLetterTopic().isEmpty()) {
+                && settings.deadLetterTopic().isEmpty()
+                && !settings.waitsForDeadLetters()) {
             long offsets = batch.lastOffset() - batch.firstOffset() + 1;
             long gaps = Math.min(offsets, gapsBeingAcknowledged);
             gapsBeingAcknowledged -= gaps;

@@ -22,7 +22,6 @@ final class StateLoad {
 
     private final DeliveryContext context;
     private final Lead lead;
-    private final ShareGroupAutoOffsetResetStrategy reset;
 
     /**
      * The result.
@@ -32,16 +31,14 @@ final class StateLoad {
      */
     record Loaded(PartitionResult state, long storedStartOffset) {}
 
-    private StateLoad(DeliveryContext context, Lead lead, ShareGroupAutoOffsetResetStrategy reset) {
+    private StateLoad(DeliveryContext context, Lead lead) {
         this.context = context;
         this.lead = lead;
-        this.reset = reset;
     }
 
     /** Starts to load. The future fails with {@link MlogException}; cancelling it ends retries. */
-    static CompletableFuture<Loaded> start(
-            DeliveryContext context, Lead lead, GroupSettings settings) {
-        StateLoad load = new StateLoad(context, lead, settings.reset());
+    static CompletableFuture<Loaded> start(DeliveryContext context, Lead lead) {
+        StateLoad load = new StateLoad(context, lead);
         CompletableFuture<Loaded> attempts =
                 RETRY.run(
                         context,
@@ -110,12 +107,21 @@ final class StateLoad {
         long stored = state.startOffset();
         return stored >= 0
                 ? CompletableFuture.completedFuture(new Loaded(state, stored))
-                : firstOffset()
+                : currentReset()
+                        .thenCompose(this::firstOffset)
                         .thenApply(offset -> new Loaded(state.setStartOffset(offset), stored));
     }
 
+    /** A new group gets its configs just before its first fetch, possibly at another broker. */
+    private CompletableFuture<ShareGroupAutoOffsetResetStrategy> currentReset() {
+        return context.broker()
+                .currentImage()
+                .get()
+                .thenApply(image -> new GroupSettings(lead.key().group(), image).reset());
+    }
+
     /** If no record is recent enough, the group starts at the end as it was before the search. */
-    private CompletableFuture<Long> firstOffset() {
+    private CompletableFuture<Long> firstOffset(ShareGroupAutoOffsetResetStrategy reset) {
         return switch (reset.type()) {
             case EARLIEST -> find(new OffsetWanted.Earliest());
             case LATEST -> find(new OffsetWanted.Latest());

@@ -457,6 +457,37 @@ class DurableDeliveryTest extends DeliveryScene {
     }
 
     @Test
+    void recordsWaitUntilTheGroupHasADeadLetterTopic() {
+        configure("errors.deadletterqueue.wait.enable", true);
+        log.append(2);
+        fetch("a");
+        acknowledged("a", 0, 1, REJECT);
+        steps.pass(100_000);
+        assertThat(status().discarded()).isZero();
+        assertThat(findings()).contains("mlog queue create jobs --group g");
+
+        configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+        steps.pass(2_000);
+
+        assertThat(deadLetters.written).containsExactly(0L, 1L);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatLagsBehindTheMetadataSkipsNoRecordOfANewGroup() {
+        store.initialize(KEY, -1);
+        log.append(2);
+        broker.caughtUp = new CompletableFuture<>();
+        Fetch first = waiting().start("a");
+
+        broker.configure("g", "share.auto.offset.reset", "earliest");
+        broker.caughtUp.complete(true);
+        steps.pass(1_000);
+
+        assertThat(first.result).isEqualTo("0-1");
+    }
+
+    @Test
     void onlyTheDeletionOfUndeliveredRecordsIsReported() {
         log.append(5);
         fetch("a");

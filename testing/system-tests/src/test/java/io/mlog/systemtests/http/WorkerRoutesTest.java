@@ -58,6 +58,7 @@ final class WorkerRoutesTest {
 
     @Test
     void onlyAReleasedRecordIsDeliveredAgain() throws Exception {
+        configure("actions", "share.retry.backoff.ms", "0");
         Worker worker = queue("actions", "a\nb\nc\nd");
         List<JsonNode> jobs = worker.receive("limit=3").records();
         assertThat(jobs)
@@ -75,9 +76,9 @@ final class WorkerRoutesTest {
     }
 
     @Test
-    void aNewGroupStartsAtTheEndAndIsNeverRewound() throws Exception {
+    void aGroupThatStartsAtTheEndIsNeverRewound() throws Exception {
         Worker worker = queue("late", "old");
-        assertThat(web.post(worker.path("receive?wait=0"), "").values()).isEmpty();
+        assertThat(web.post(worker.path("receive?from=end&wait=0"), "").values()).isEmpty();
         // The empty response can arrive before the group has its start offset.
         String offsets = "{\"id\":1,\"type\":\"DescribeShareOffsets\",\"group\":\"late\"}";
         Await.eventually(
@@ -190,7 +191,7 @@ final class WorkerRoutesTest {
     @Test
     void compressedTransactionsAreDeliveredWithoutMarkersAndAbortedRecords() throws Exception {
         admin.createTopic("ledger");
-        configure("ledger", "share.isolation.level", "read_committed");
+
         try (var producer =
                 KafkaClients.producer(
                         broker.address(),
@@ -242,6 +243,7 @@ final class WorkerRoutesTest {
     void aLargeRecordOfAnOpenTransactionIsDelivered() throws Exception {
         String value = "x".repeat(3 << 20);
         admin.createTopic("open");
+        configure("open", "share.isolation.level", "read_uncommitted");
         try (var producer =
                 KafkaClients.producer(
                         broker.address(),

@@ -237,6 +237,7 @@ final class QueuePermissionsTest {
     @Test
     void theTopicOfTheSchemaRegistryGetsNoDeadLetters() throws Exception {
         setAsAdmin("schemas", TOPIC, "_schemas");
+        setAsAdmin("schemas", "errors.deadletterqueue.wait.enable", "false");
 
         produceAndReject(superUser, "schemas", "drafts");
 

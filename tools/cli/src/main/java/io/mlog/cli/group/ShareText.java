@@ -115,7 +115,10 @@ final class ShareText {
         long waiting = share.total(Deliveries::awaitingDeadLetter);
         return "dead-letter topic: "
                 + switch (share.deadLetters()) {
-                    case NONE -> "none (rejected and undeliverable records are discarded)";
+                    case NONE ->
+                            "none (rejected and undeliverable records %s)"
+                                    .formatted(
+                                            share.waitsForDeadLetters() ? "wait" : "are discarded");
                     case READY, UNKNOWN -> name;
                     case MISSING -> name + " (does not exist)";
                     case NOT_ENABLED -> name + " (lacks errors.deadletterqueue.group.enable=true)";

@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
         name = "create",
         description = {
             "Set up a work queue: a topic, a share group and a dead-letter topic.",
-            "The group starts at the first record, retries with backoff, and keeps failed records with"
+            "The group reads committed records from the start, retries with backoff, and keeps failed records with"
                     + " their keys, values and headers. Running the command again adds what is missing, and"
                     + " changes an existing group config only if its option is given. Instead of the topic, you can name the share group of an existing queue."
         },
@@ -66,9 +66,6 @@ import picocli.CommandLine.Spec;
 final class CreateQueueCommand implements Callable<Integer> {
     private static final String ENABLE = "errors.deadletterqueue.group.enable";
     private static final String MAX_BYTES = "max.message.bytes";
-
-    /** Room for the headers that a dead letter adds to its record. */
-    private static final int HEADER_BYTES = 4096;
 
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
@@ -382,10 +379,8 @@ final class CreateQueueCommand implements Callable<Integer> {
     /** A record whose dead letter does not fit would stall its partition. */
     private void adaptDeadLetterTopic(AdminClient admin, String topic, String letters) {
         long neededBytes =
-                Math.min(
-                        Integer.MAX_VALUE,
-                        Long.parseLong(checkedConfigs(admin, topic).getOrDefault(MAX_BYTES, "0"))
-                                + HEADER_BYTES);
+                QueueDefaults.deadLetterBytes(
+                        Long.parseLong(checkedConfigs(admin, topic).getOrDefault(MAX_BYTES, "0")));
         Map<String, String> present = checkedConfigs(admin, letters);
         Map<String, Optional<String>> changes = deadLetterEdits(admin, letters);
         if (present.containsKey(MAX_BYTES)

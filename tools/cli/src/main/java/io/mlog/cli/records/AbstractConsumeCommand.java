@@ -203,6 +203,9 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         checkShareOptions(name);
         checkMatches(subscription);
+        if (start.chosen().orElse(null) instanceof StartAt.End) {
+            ShareStart.atEnd(admin(), name);
+        }
         try (ShareConsumer consumer =
                 ShareConsumer.connect(connect.connection(), name, subscription)) {
             SharePrintLoop loop =
@@ -229,7 +232,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             if (ShareStart.isAtEnd(admin(), name, subscription)) {
                 notice(
                         ("share group %s starts at the end of %s and gets only new records. To include older records,"
-                                        + " start a new group with --from-beginning, or rewind this one with 'mlog group seek'.")
+                                        + " start a new group, or rewind this one with 'mlog group seek'.")
                                 .formatted(
                                         name,
                                         !subscription.isSingleTopic()
@@ -369,7 +372,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         }
         if (uncommitted) {
             throw wrong(
-                    "--share-group cannot be combined with --uncommitted: the group config share.isolation.level decides, and its default is read_uncommitted");
+                    "--share-group cannot be combined with --uncommitted: the group config share.isolation.level decides");
         }
     }
 

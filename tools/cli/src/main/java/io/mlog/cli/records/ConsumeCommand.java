@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
             "  mlog consume orders",
             "  mlog consume orders payments --group billing",
             "  mlog consume --pattern 'orders-.*' --format '%%t: %%s\\n'",
-            "  mlog consume jobs --share-group workers --from-beginning --max 1",
+            "  mlog consume jobs --share-group workers --max 1",
             "  mlog consume orders --new --format '%%p %%o %%k: %%s\\n'",
             "  mlog consume orders --at -15m --output json",
             "  mlog consume orders --decode --until-end | jq .ship.city",

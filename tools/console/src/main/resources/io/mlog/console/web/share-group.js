@@ -67,24 +67,25 @@ const RECORD_COLUMNS = [
   ['Lock expires in', ({ record }) => (record.memberId === null ? '–' : duration(record.lockRemainingMs)), 'number wide', 'record.lockRemainingMs'],
 ];
 
-function fate(state, topic) {
-  if (state === 'NONE') return 'are discarded, because the group has no dead-letter topic';
+function fate(state, topic, waits) {
+  if (state === 'NONE') return `${waits ? 'wait' : 'are discarded'}, because the group has no dead-letter topic`;
   if (topic === null) return 'go to the dead-letter topic, if the group has one. Its configs cannot be read';
   if (state === 'READY' || state === 'UNKNOWN') return html`go to the dead-letter topic <a href=${topicUrl(topic)}>${topic}</a>`;
+  if (waits) return `wait, because the dead-letter topic ${topic} cannot be used`;
   return `are discarded, because the dead-letter topic ${topic} cannot be used. With errors.deadletterqueue.wait.enable=true, they wait instead`;
 }
 
 /** What happens to a failed record, and the commands that make it reach a dead-letter topic. */
-function DeadLetters({ group, pending, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded } }) {
+function DeadLetters({ group, pending, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded, waits } }) {
   const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
   // For a topic that cannot be used, the finding has the command.
-  const remedy = state === 'NONE' && [
+  const remedy = state === 'NONE' && !waits && [
     mlog('topic create', { topic, config: [ENABLE, 'retention.ms=-1', 'retention.bytes=-1'] }),
     mlog('config', { group, set: [`errors.deadletterqueue.topic.name=${topic}`, 'errors.deadletterqueue.copy.record.enable=true', 'errors.deadletterqueue.wait.enable=true'] }),
   ].join('\n');
   return html`
     <h2>Dead letters</h2>
-    <p>Records that are rejected or reach the delivery limit ${fate(state, name)}.</p>
+    <p>Records that are rejected or reach the delivery limit ${fate(state, name, waits)}.</p>
     ${pending && html`<p>Pending dead letters: ${pendingText(pending)}</p>`}
     <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
     ${name && state !== 'MISSING' && html`<div class="buttons"><${ReplayAction} group=${group} /></div>`}
