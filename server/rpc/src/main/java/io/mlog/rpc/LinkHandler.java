@@ -98,7 +98,7 @@ record LinkHandler(Services services, LinkService links) {
     }
 
     private void onThisBroker(RpcRequest<?> request, Call call) {
-        call.answerWhenDone(links.serve(request), response -> response);
+        call.answerWhenDone(links.serve(request, call.caller()), response -> response);
     }
 
     private void read(RpcRequest<?> request, Call call) {
@@ -113,7 +113,8 @@ record LinkHandler(Services services, LinkService links) {
             read(request, call);
         } else if (!redirected(call)) {
             call.answerWhenDone(
-                    call.caller().audited(action, "link " + link, links.serve(request)),
+                    call.caller()
+                            .audited(action, "link " + link, links.serve(request, call.caller())),
                     response -> response);
         }
     }

@@ -88,9 +88,10 @@ final class DeadLetterChange {
         // Tools send configs again that they do not change, and AlterConfigs always has all of
         // them.
         boolean unchanged =
-                edited.stream()
-                        .filter(after::isEnabled)
-                        .allMatch(name -> after.value(name).equals(before.value(name)));
+                before.copiedBy().isEmpty()
+                        && edited.stream()
+                                .filter(after::isEnabled)
+                                .allMatch(name -> after.value(name).equals(before.value(name)));
         for (Need need : needs) {
             if (unchanged && !caller.isGranted(need.operation, ResourceType.TOPIC, need.topic)) {
                 return withAuthor(withoutUnchanged(), Optional.empty());

@@ -13,6 +13,7 @@ import io.mlog.links.LinkSteps;
 import io.mlog.links.LinkTask;
 import io.mlog.links.copy.LinkProgress;
 import io.mlog.links.source.Sources;
+import io.mlog.links.sync.GroupConfigSync;
 import io.mlog.links.sync.GroupSync;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -21,6 +22,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +48,7 @@ public final class Cutover implements Switch {
     private final LinkProgress progress;
     private final SourceFence fence;
     private final GroupSync groups;
+    private final GroupConfigSync groupConfigs;
     private final List<LinkTask> beforeFence;
     private final CutoverChecks checks;
 
@@ -56,6 +59,7 @@ public final class Cutover implements Switch {
             LinkProgress progress,
             SourceFence fence,
             GroupSync groups,
+            GroupConfigSync groupConfigs,
             CutoverChecks checks,
             List<LinkTask> beforeFence) {
         this.context = context;
@@ -63,17 +67,22 @@ public final class Cutover implements Switch {
         this.progress = progress;
         this.fence = fence;
         this.groups = groups;
+        this.groupConfigs = groupConfigs;
         this.beforeFence = List.copyOf(beforeFence);
         this.checks = checks;
     }
 
     @Override
     public Response plan(
-            Link link, List<String> names, Request request, boolean acceptsMissingOffsets) {
+            Link link,
+            List<String> names,
+            Request request,
+            boolean acceptsMissingOffsets,
+            Caller user) {
         List<MovingTopic> topics = MovingTopic.unpromoted(context.log().image(), link, names);
         return topics.isEmpty()
                 ? nothingToPromote(names)
-                : checks.plan(link, topics, request.noFence(), acceptsMissingOffsets);
+                : checks.plan(link, topics, request.noFence(), acceptsMissingOffsets, user);
     }
 
     static Response nothingToPromote(List<String> names) {
@@ -160,7 +169,9 @@ public final class Cutover implements Switch {
         void run() {
             try {
                 job.retry(() -> checks.requireOnSource(job.link(), topics()));
+                job.retry(() -> checks.requireGroupConfigs(job, names));
                 beforeFence.forEach(this::synchronize);
+                job.retry(() -> groupConfigs.copyForCutover(job.link(), names, job.user()));
                 OffsetWait early =
                         new OffsetWait(job, groups.beforeFence(job.link(), names), this::nowMs);
                 job.await(() -> {

@@ -13,6 +13,7 @@ import io.mlog.links.setup.TopicFilter;
 import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.Sources;
+import io.mlog.links.sync.GroupConfigSync;
 import io.mlog.links.sync.GroupSync;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -21,6 +22,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
 import io.mlog.protocol.SwitchLink.Change;
 import io.mlog.protocol.SwitchLink.Response;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class CutoverChecks {
     private final Sources sources;
     private final SourceFence fence;
     private final GroupSync groups;
+    private final GroupConfigSync groupConfigs;
     private final TopicSync topicSync;
     private final Function<String, Optional<String>> syncFailure;
 
@@ -46,6 +49,7 @@ public final class CutoverChecks {
             Sources sources,
             SourceFence fence,
             GroupSync groups,
+            GroupConfigSync groupConfigs,
             TopicSync topicSync,
             Function<String, Optional<String>> syncFailure) {
         this.syncFailure = syncFailure;
@@ -53,6 +57,7 @@ public final class CutoverChecks {
         this.sources = sources;
         this.fence = fence;
         this.groups = groups;
+        this.groupConfigs = groupConfigs;
         this.topicSync = topicSync;
     }
 
@@ -112,7 +117,11 @@ public final class CutoverChecks {
     }
 
     Response plan(
-            Link link, List<MovingTopic> topics, boolean noFence, boolean acceptsMissingOffsets) {
+            Link link,
+            List<MovingTopic> topics,
+            boolean noFence,
+            boolean acceptsMissingOffsets,
+            Caller user) {
         List<String> blockers = inMetadata(link, topics);
         List<Change> changes = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -126,6 +135,12 @@ public final class CutoverChecks {
                                 ? warnings::add
                                 : reason -> blockers.add(OffsetWait.withRemedy(reason)),
                         warnings::add);
+                GroupConfigSync.Plan configs = groupConfigs.plan(link, names(topics), user);
+                blockers.addAll(obstacles(configs, acceptsMissingOffsets));
+                if (acceptsMissingOffsets) {
+                    warnings.addAll(configs.missing());
+                }
+                warnings.addAll(configs.warnings());
                 Map<String, Fence> fences = noFence ? Map.of() : plan(link, topics);
                 fences.forEach((topic, planned) ->
                         changes.addAll(SourceFence.changes(link, topic, planned)));
@@ -165,6 +180,31 @@ public final class CutoverChecks {
                 changes,
                 warnings,
                 blockers);
+    }
+
+    /**
+     * Throws if the groups of these topics cannot get their configs. A client may skip the plan.
+     */
+    void requireGroupConfigs(SwitchJob job, List<String> topics) {
+        List<String> obstacles =
+                obstacles(
+                        groupConfigs.plan(job.link(), topics, job.user()),
+                        job.acceptsMissingOffsets());
+        if (!obstacles.isEmpty()) {
+            throw new MlogException(ErrorCode.POLICY_VIOLATION, obstacles.getFirst());
+        }
+    }
+
+    private static List<String> obstacles(GroupConfigSync.Plan configs, boolean acceptsMissing) {
+        List<String> obstacles = new ArrayList<>(configs.denials());
+        if (!acceptsMissing) {
+            configs.missing()
+                    .forEach(reason ->
+                            obstacles.add(
+                                    reason
+                                            + " (--accept-missing-offsets continues without these configs)"));
+        }
+        return obstacles;
     }
 
     /** The obstacles that do not go away by waiting. */

@@ -10,6 +10,7 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.LinkSteps;
 import io.mlog.links.copy.LinkProgress;
+import io.mlog.links.sync.GroupConfigSync;
 import io.mlog.links.sync.SchemaSync;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -18,6 +19,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeLinkedPartitions.Partition;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +36,21 @@ public final class Failover implements Switch {
 
     private final FeatureContext context;
     private final LinkProgress progress;
+    private final GroupConfigSync groupConfigs;
 
-    public Failover(FeatureContext context, LinkProgress progress) {
+    public Failover(FeatureContext context, LinkProgress progress, GroupConfigSync groupConfigs) {
+        this.groupConfigs = groupConfigs;
         this.context = context;
         this.progress = progress;
     }
 
     @Override
     public Response plan(
-            Link link, List<String> names, Request request, boolean acceptsMissingOffsets) {
+            Link link,
+            List<String> names,
+            Request request,
+            boolean acceptsMissingOffsets,
+            Caller user) {
         List<MovingTopic> topics = MovingTopic.unpromoted(context.log().image(), link, names);
         if (topics.isEmpty()) {
             return Cutover.nothingToPromote(names);
@@ -140,7 +148,12 @@ public final class Failover implements Switch {
                         pending(job).stream()
                                 .map(topic -> new LinkStep.BeginFailover(topic.id()))
                                 .toList()));
-        job.await(() -> promoteReady(job));
+        try {
+            job.await(() -> promoteReady(job));
+        } finally {
+            // Some topics may be promoted although others have timed out.
+            groupConfigs.adoptForFailover(job.link(), job.user(), job::note);
+        }
         job.note("promoted %s: move the clients to this cluster".formatted(listed(job.topics())));
         job.note("new records follow a gap of %s offsets".formatted(RemoteLog.GAP_OFFSETS));
         Cutover.awaitLeaders(

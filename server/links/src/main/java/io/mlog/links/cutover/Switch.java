@@ -3,6 +3,7 @@ package io.mlog.links.cutover;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
+import io.mlog.services.security.Caller;
 import java.util.List;
 
 /** A cutover, failover or rollback. Every method blocks, and fails with MlogException. */
@@ -12,7 +13,12 @@ public interface Switch {
      *
      * @param topics the sorted names of the selected topics, in any state
      */
-    Response plan(Link link, List<String> topics, Request request, boolean acceptsMissingOffsets);
+    Response plan(
+            Link link,
+            List<String> topics,
+            Request request,
+            boolean acceptsMissingOffsets,
+            Caller user);
 
     /** Moves the job's topics, beginning at the step that the metadata shows for each. */
     void run(SwitchJob job);

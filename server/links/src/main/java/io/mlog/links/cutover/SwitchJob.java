@@ -10,6 +10,7 @@ import io.mlog.protocol.SwitchLink.Phase;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
 import io.mlog.services.runtime.Retry;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class SwitchJob {
 
     private final FeatureContext context;
     private final Request request;
+    private final Caller user;
     private final long term;
     private final CompletableFuture<Phase> outcome = new CompletableFuture<>();
     private final List<String> notes = new ArrayList<>();
@@ -47,8 +49,9 @@ public final class SwitchJob {
     private long progressedAtMs;
 
     /** The request has the names of the topics. */
-    SwitchJob(FeatureContext context, Request request) {
+    SwitchJob(FeatureContext context, Request request, Caller user) {
         this.context = context;
+        this.user = user;
         this.request = request;
         this.term = context.quorum().quorumLeadership().term();
         this.polledAtMs = context.timer().nowMs();
@@ -56,6 +59,11 @@ public final class SwitchJob {
 
     public Request request() {
         return request;
+    }
+
+    /** The user who has started the job. */
+    Caller user() {
+        return user;
     }
 
     /** The link's current definition. */

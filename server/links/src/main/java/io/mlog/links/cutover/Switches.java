@@ -15,6 +15,7 @@ import io.mlog.protocol.SwitchLink.Kind;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
 import io.mlog.services.runtime.Workers;
+import io.mlog.services.security.Caller;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,16 +51,16 @@ public final class Switches implements AutoCloseable {
     }
 
     /** Blocks only for a plan. */
-    public Response serve(Request request) {
-        return serve(request, false);
+    public Response serve(Request request, Caller user) {
+        return serve(request, false, user);
     }
 
     /** The same for a cutover that continues without the offsets of some groups. */
-    public AcceptMissingOffsets.Response serve(AcceptMissingOffsets.Request request) {
-        return AcceptMissingOffsets.Response.of(serve(request.cutover(), true));
+    public AcceptMissingOffsets.Response serve(AcceptMissingOffsets.Request request, Caller user) {
+        return AcceptMissingOffsets.Response.of(serve(request.cutover(), true, user));
     }
 
-    private Response serve(Request request, boolean acceptsMissingOffsets) {
+    private Response serve(Request request, boolean acceptsMissingOffsets, Caller user) {
         if (request.timeoutMs().orElse(1) <= 0) {
             throw invalid(
                     "timeoutMs is %s, but must be positive"
@@ -73,19 +74,22 @@ public final class Switches implements AutoCloseable {
                             link,
                             withoutVendors(link, request, matching(link, request.topics())),
                             request,
-                            acceptsMissingOffsets);
+                            acceptsMissingOffsets,
+                            user);
             case START ->
                     start(
                             request.with(
                                     Action.START,
                                     withoutVendors(link, request, named(link, request.topics()))),
                             work,
-                            acceptsMissingOffsets);
+                            acceptsMissingOffsets,
+                            user);
             case ABORT ->
                     start(
                             request.with(Action.ABORT, matching(link, request.topics())),
                             work,
-                            false);
+                            false,
+                            user);
 
             case POLL -> poll(request);
         };
@@ -102,7 +106,7 @@ public final class Switches implements AutoCloseable {
     }
 
     private synchronized Response start(
-            Request request, Switch work, boolean acceptsMissingOffsets) {
+            Request request, Switch work, boolean acceptsMissingOffsets, Caller user) {
         requireOpen();
         jobs.values()
                 .removeIf(job ->
@@ -112,7 +116,7 @@ public final class Switches implements AutoCloseable {
                                         .links()
                                         .link(job.request().name())
                                         .isEmpty());
-        SwitchJob job = new SwitchJob(context, request);
+        SwitchJob job = new SwitchJob(context, request, user);
         Optional<SwitchJob> previous = running(request.name());
         if (previous.isPresent()) {
             SwitchJob other = previous.get();

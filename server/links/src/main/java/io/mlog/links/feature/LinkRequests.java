@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.rpc.LinkService;
+import io.mlog.services.security.Caller;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -12,17 +13,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * Runs the blocking operations on links. A client repeats a request after a lost connection, so a
- * request joins an equal one that is still running. Thread-safe once the operations are added.
+ * request joins an equal one of the same user that is still running. Thread-safe once the
+ * operations are added.
  */
 final class LinkRequests implements LinkService {
     private final Executor executor;
-    private final Map<Class<?>, Function<RpcRequest<?>, RpcResponse>> operations = new HashMap<>();
-    private final Map<RpcRequest<?>, CompletableFuture<RpcResponse>> running =
-            new ConcurrentHashMap<>();
+    private final Map<Class<?>, BiFunction<RpcRequest<?>, Caller, RpcResponse>> operations =
+            new HashMap<>();
+    private final Map<Key, CompletableFuture<RpcResponse>> running = new ConcurrentHashMap<>();
+
+    private record Key(RpcRequest<?> request, String principal) {}
 
     /** {@code executor} rejects tasks when it is full. */
     LinkRequests(Executor executor) {
@@ -31,20 +36,28 @@ final class LinkRequests implements LinkService {
 
     <R extends RpcResponse, T extends RpcRequest<R>> void on(
             Class<T> type, Function<T, R> operation) {
-        operations.put(type, request -> operation.apply(type.cast(request)));
+        onBehalf(type, (request, _) -> operation.apply(request));
+    }
+
+    /** For an operation that depends on the caller's permissions. */
+    <R extends RpcResponse, T extends RpcRequest<R>> void onBehalf(
+            Class<T> type, BiFunction<T, Caller, R> operation) {
+        operations.put(type, (request, caller) -> operation.apply(type.cast(request), caller));
     }
 
     @Override
-    public <R extends RpcResponse> CompletableFuture<R> serve(RpcRequest<R> request) {
+    public <R extends RpcResponse> CompletableFuture<R> serve(
+            RpcRequest<R> request, Caller caller) {
+        Key key = new Key(request, caller.principal());
         var operation = Objects.requireNonNull(operations.get(request.getClass()), request.type());
         try {
             CompletableFuture<RpcResponse> response =
                     running.computeIfAbsent(
-                            request,
+                            key,
                             _ ->
                                     CompletableFuture.supplyAsync(
-                                            () -> operation.apply(request), executor));
-            return response.whenComplete((_, _) -> running.remove(request, response))
+                                            () -> operation.apply(request, caller), executor));
+            return response.whenComplete((_, _) -> running.remove(key, response))
                     .thenApply(request.responseType()::cast);
         } catch (RejectedExecutionException _) {
             return CompletableFuture.failedFuture(

@@ -13,6 +13,7 @@ import io.mlog.rpc.LinkService;
 import io.mlog.services.Feature;
 import io.mlog.services.Services;
 import io.mlog.services.cluster.FindingReport;
+import io.mlog.services.security.Caller;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,14 +43,15 @@ public final class Links implements Feature, LinkService {
     }
 
     @Override
-    public <R extends RpcResponse> CompletableFuture<R> serve(RpcRequest<R> request) {
+    public <R extends RpcResponse> CompletableFuture<R> serve(
+            RpcRequest<R> request, Caller caller) {
         LinksImage links = context.log().image().links();
         if (request instanceof DescribeLinks.Request described && links.byName().isEmpty()) {
             described.name().ifPresent(links::existing);
             return CompletableFuture.completedFuture(
                     request.responseType().cast(new DescribeLinks.Response(List.of())));
         }
-        return started().serve(request);
+        return started().serve(request, caller);
     }
 
     private synchronized RunningLinks started() {

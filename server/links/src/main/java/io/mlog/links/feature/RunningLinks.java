@@ -24,6 +24,7 @@ import io.mlog.links.setup.Recopy;
 import io.mlog.links.setup.TopicSync;
 import io.mlog.links.source.Sources;
 import io.mlog.links.sync.AccessSync;
+import io.mlog.links.sync.GroupConfigSync;
 import io.mlog.links.sync.GroupReaders;
 import io.mlog.links.sync.GroupSync;
 import io.mlog.links.verify.Verification;
@@ -48,6 +49,7 @@ import io.mlog.services.Services;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.runtime.Workers;
 import io.mlog.services.runtime.Workers.OnFailure;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +101,8 @@ final class RunningLinks implements Feature, LinkService {
         tasks.add(new KeyRotation(context, sources));
         tasks.add(topics);
         groups = new GroupSync(context, services, sources, progress);
-        tasks.addAll(List.of(groups, access));
+        GroupConfigSync groupConfigs = new GroupConfigSync(context, services, sources);
+        tasks.addAll(List.of(groupConfigs, groups, access));
         Verification verification = new Verification(context, services.broker(), sources, groups);
         requests.on(VerifyLink.Request.class, verification::verify);
 
@@ -111,7 +114,14 @@ final class RunningLinks implements Feature, LinkService {
         requests.on(
                 ReverseLink.Request.class, new ReverseLinks(context, definitions, groups)::serve);
         cutoverChecks =
-                new CutoverChecks(context.log(), sources, fence, groups, topics, this::syncFailure);
+                new CutoverChecks(
+                        context.log(),
+                        sources,
+                        fence,
+                        groups,
+                        groupConfigs,
+                        topics,
+                        this::syncFailure);
         switches =
                 new Switches(
                         context,
@@ -123,13 +133,15 @@ final class RunningLinks implements Feature, LinkService {
                                                 progress,
                                                 fence,
                                                 groups,
+                                                groupConfigs,
                                                 cutoverChecks,
                                                 List.of(topics, access)),
                                 SwitchLink.Kind.ROLLBACK,
                                         new Rollback(context, sources, progress, fence, groups),
-                                SwitchLink.Kind.FAILOVER, new Failover(context, progress)));
-        requests.on(SwitchLink.Request.class, switches::serve);
-        requests.on(AcceptMissingOffsets.Request.class, switches::serve);
+                                SwitchLink.Kind.FAILOVER,
+                                        new Failover(context, progress, groupConfigs)));
+        requests.onBehalf(SwitchLink.Request.class, switches::serve);
+        requests.onBehalf(AcceptMissingOffsets.Request.class, switches::serve);
         tasks.add(new SwitchWatch(context.log(), sources, fence, switches));
 
         rounds =
@@ -144,6 +156,7 @@ final class RunningLinks implements Feature, LinkService {
                         workers.roundMs(SYNC_MS),
                         () -> {
                             groups.prune();
+                            groupConfigs.prune();
                             verification.prune();
                             rounds.start();
                             cleanup.execute(sources::closeDeleted);
@@ -151,12 +164,13 @@ final class RunningLinks implements Feature, LinkService {
     }
 
     @Override
-    public <R extends RpcResponse> CompletableFuture<R> serve(RpcRequest<R> request) {
+    public <R extends RpcResponse> CompletableFuture<R> serve(
+            RpcRequest<R> request, Caller caller) {
         if (request instanceof DescribeLinkedPartitions.Request led) {
             return CompletableFuture.completedFuture(
                     request.responseType().cast(fetchers.progress(led.link())));
         }
-        return requests.serve(request);
+        return requests.serve(request, caller);
     }
 
     private DescribeLinks.Response describe(DescribeLinks.Request request) {

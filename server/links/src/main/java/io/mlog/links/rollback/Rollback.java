@@ -24,6 +24,7 @@ import io.mlog.model.Plural;
 import io.mlog.protocol.SwitchLink;
 import io.mlog.protocol.SwitchLink.Request;
 import io.mlog.protocol.SwitchLink.Response;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,11 @@ public final class Rollback implements Switch {
 
     @Override
     public Response plan(
-            Link link, List<String> selected, Request request, boolean acceptsMissingOffsets) {
+            Link link,
+            List<String> selected,
+            Request request,
+            boolean acceptsMissingOffsets,
+            Caller user) {
         List<String> names = pending(link, selected);
         if (names.isEmpty()) {
             return Response.plan(

@@ -6,7 +6,6 @@ import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.features.FeatureContext;
 import io.mlog.links.source.Source;
 import io.mlog.links.sync.AccessSync;
-import io.mlog.links.sync.GroupConfigs;
 import io.mlog.model.Principals;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,7 +89,7 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
                                 .addAll(
                                         AccessSync.notCopied(
                                                 source, context.log().image().level())));
-        report.warnings().addAll(new GroupConfigs(source, context.log().image()).warnings());
+
         if (ProducerIdRange.usesSharedIds(context.log().image())) {
             report.warnings()
                     .add(

@@ -6,10 +6,12 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -103,12 +105,29 @@ final class GroupOffsets {
      * @param settled whether a pending transactional commit is an error, instead of being ignored
      */
     Map<String, Supplier<Map<TopicPartition, Offset>>> read(List<Group> wanted, boolean settled) {
+        return read(wanted, settled, topics);
+    }
+
+    /** All topics in which the group has offsets or share state; none if it does not exist. */
+    Set<String> topicsOf(String name) {
+        Set<String> found = new HashSet<>();
+        Predicate<String> collect =
+                topic -> {
+                    found.add(topic);
+                    return false;
+                };
+        find(name).ifPresent(group -> of(read(List.of(group), false, collect), group));
+        return found;
+    }
+
+    private Map<String, Supplier<Map<TopicPartition, Offset>>> read(
+            List<Group> wanted, boolean settled, Predicate<String> topics) {
         Map<String, Supplier<Map<TopicPartition, Offset>>> offsets = new HashMap<>();
         Map<Integer, List<String>> byCoordinator = new HashMap<>();
         for (Group each : wanted) {
             Group group = groups.get(each.name());
             if (group != null && group.isShare()) {
-                offsets.put(group.name(), () -> startOffsets(group));
+                offsets.put(group.name(), () -> startOffsets(group, topics));
             } else if (group != null) {
                 byCoordinator
                         .computeIfAbsent(group.coordinator(), _ -> new ArrayList<>())
@@ -135,8 +154,8 @@ final class GroupOffsets {
                                 broker,
                                 OffsetFetchRequest.Builder.forTopicNames(request, true),
                                 OffsetFetchResponse.class);
-                batch.forEach(
-                        name -> offsets.put(name, () -> committed(name, response.group(name))));
+                batch.forEach(name ->
+                        offsets.put(name, () -> committed(name, response.group(name), topics)));
             }
         });
         return offsets;
@@ -157,7 +176,8 @@ final class GroupOffsets {
         }
     }
 
-    private Map<TopicPartition, Offset> committed(String group, OffsetFetchResponseGroup response) {
+    private Map<TopicPartition, Offset> committed(
+            String group, OffsetFetchResponseGroup response, Predicate<String> topics) {
         check(cluster, group, response.errorCode());
         Map<TopicPartition, Offset> offsets = new HashMap<>();
         for (var topic : response.topics()) {
@@ -179,7 +199,7 @@ final class GroupOffsets {
         return offsets;
     }
 
-    private Map<TopicPartition, Offset> startOffsets(Group group) {
+    private Map<TopicPartition, Offset> startOffsets(Group group, Predicate<String> topics) {
         var request =
                 new DescribeShareGroupOffsetsRequestData()
                         .setGroups(

@@ -118,7 +118,6 @@ public final class GroupSync implements LinkTask {
             warnings.accept("the groups were not checked: " + e.reason());
         }
         offsets.notes(link.name()).forEach(warnings);
-        new GroupConfigs(sources.of(link), context.log().image()).warnings().forEach(warnings);
     }
 
     private FinalOffsets finalOffsets(Link link, Collection<String> topics, Mode mode) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeLinks;
+import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ final class LinkRequestsTest {
 
     private static CompletableFuture<DescribeLinks.Response> describe(
             LinkRequests requests, String name) {
-        return requests.serve(new DescribeLinks.Request(Optional.of(name)));
+        return requests.serve(new DescribeLinks.Request(Optional.of(name)), Caller.UNRESTRICTED);
     }
 
     private static LinkRequests requests(Executor executor) {

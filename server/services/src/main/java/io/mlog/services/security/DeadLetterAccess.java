@@ -44,6 +44,14 @@ public final class DeadLetterAccess {
             DeadLetterConfigs configs,
             String source,
             boolean audited) {
+        if (configs.copiedBy().isPresent()) {
+            return Optional.of(
+                    "link %s has copied the dead-letter configs, and no user has taken them over. Cut over, or set them again: mlog config --group=%s%s"
+                            .formatted(
+                                    configs.copiedBy().get(),
+                                    ShellWord.of(group),
+                                    setAgain(configs)));
+        }
         for (String name : DeadLetterConfigs.NAMES) {
             Optional<String> denial =
                     configs.author(name)

@@ -229,34 +229,31 @@ class GroupCopyTest {
     }
 
     @Test
-    void groupConfigsAreReportedWithTheirCommandUntilTheyAreSet() throws Exception {
+    void aCutoverCopiesTheConfigsOfConsumerGroupsAndOfGroupsThatHaveNotStarted() throws Exception {
         link(source);
-        String group = name + " $x\n";
-        var reset = new ConfigEntry("share.auto.offset.reset", "earliest");
+        String consumers = name + "-consumers";
+        source.commit(consumers, name, 0, 1);
+        configure(consumers, "consumer.session.timeout.ms", "50000");
+        configure(name, "share.auto.offset.reset", "earliest");
+
+        target.mlog("link", "cutover", name, "--yes").ok();
+
+        assertThat(target.groupConfigs(consumers))
+                .isEqualTo(Map.of("consumer.session.timeout.ms", "50000"));
+        assertThat(target.groupConfigs(name))
+                .isEqualTo(Map.of("share.auto.offset.reset", "earliest"));
+    }
+
+    private void configure(String group, String config, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(config, value), AlterConfigOp.OpType.SET);
         source.admin()
                 .incrementalAlterConfigs(
                         Map.of(
                                 new ConfigResource(ConfigResource.Type.GROUP, group),
-                                List.of(new AlterConfigOp(reset, AlterConfigOp.OpType.SET))))
+                                List.of(change)))
                 .all()
                 .get();
-        String setting = "share.auto.offset.reset=earliest";
-        String command = "mlog config --group '%s $x\\u000a' --set %s\n".formatted(name, setting);
-
-        target.awaitOutput(
-                command,
-                "link",
-                "create",
-                name,
-                "--from",
-                source.address(),
-                "--topics",
-                name + ".*",
-                "--dry-run");
-        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out()).contains(command);
-        target.mlog("config", "--group", group, "--set", setting).ok();
-        assertThat(target.mlog("link", "cutover", name, "--dry-run").ok().out())
-                .doesNotContain(name + " $x");
+        Await.until(LIMIT, "the config", () -> source.groupConfigs(group).containsKey(config));
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -40,6 +41,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -252,6 +254,18 @@ record Site(String address, Admin admin) implements AutoCloseable {
                 .get()
                 .forEach((partition, committed) -> offsets.put(partition, committed.offset()));
         return offsets;
+    }
+
+    /** The configs that are set for a group. */
+    Map<String, String> groupConfigs(String group) throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        Map<String, String> values = new HashMap<>();
+        for (var config : admin.describeConfigs(List.of(resource)).all().get().values()) {
+            config.entries().stream()
+                    .filter(each -> each.source() == ConfigSource.DYNAMIC_GROUP_CONFIG)
+                    .forEach(each -> values.put(each.name(), each.value()));
+        }
+        return values;
     }
 
     /** Closes the client. The cluster continues to run. */

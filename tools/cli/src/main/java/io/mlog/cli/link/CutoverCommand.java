@@ -38,7 +38,7 @@ final class CutoverCommand extends SwitchCommand {
     @Option(
             names = "--accept-missing-offsets",
             description =
-                    "Continue although the offsets of some groups are hidden or not copied yet. Such groups can skip records, or read them again.")
+                    "Continue although the offsets or configs of some groups are hidden or not copied yet. Such groups can skip records, or read them again.")
     private boolean acceptMissingOffsets;
 
     @Override

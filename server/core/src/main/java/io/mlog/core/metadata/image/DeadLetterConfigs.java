@@ -19,6 +19,8 @@ public record DeadLetterConfigs(Map<String, String> stored) {
     public static final String COPY = "errors.deadletterqueue.copy.record.enable";
     public static final List<String> NAMES = List.of(TOPIC, COPY);
 
+    private static final String LINK = "Link:";
+
     /** The user who set a config, and whose permissions the dead letters need. */
     public record Author(UserGroups user, String host) {
         /**
@@ -70,6 +72,21 @@ public record DeadLetterConfigs(Map<String, String> stored) {
     /** Empty if an administrator set the config, or if it is older than metadata version 11. */
     public Optional<Author> author(String name) {
         return Optional.ofNullable(stored.get(authorEntry(name))).map(Author::parse);
+    }
+
+    /** The author of the configs that a link has copied, until a user sets them again. */
+    public static String linkPrincipal(String link) {
+        return LINK + link;
+    }
+
+    /** The link that is still the author of one of the configs. */
+    public Optional<String> copiedBy() {
+        return NAMES.stream()
+                .flatMap(name -> author(name).stream())
+                .map(author -> author.user().principal())
+                .filter(principal -> principal.startsWith(LINK))
+                .map(principal -> principal.substring(LINK.length()))
+                .findFirst();
     }
 
     public boolean hasAuthorWithGroups() {
