@@ -320,7 +320,12 @@ public final class AdminClient implements AutoCloseable {
      * @param run 0 at first, then the value of the previous response
      */
     public BackUpCluster.Response backUp(long run) {
-        return read(new BackUpCluster.Request(run));
+        return backUp(new BackUpCluster.Request(run, false));
+    }
+
+    /** As {@link #backUp(long)}, with all fields of the request. */
+    public BackUpCluster.Response backUp(BackUpCluster.Request request) {
+        return read(request);
     }
 
     /**

@@ -105,6 +105,7 @@ public enum FindingCause {
     // Backup
     BACKUP_OLD,
     BACKUP_OVERDUE,
+    TOPICS_NOT_BACKED_UP,
     ERASURE_PAUSED,
     STORE_REMOVED,
     BACKUP_AVAILABLE,

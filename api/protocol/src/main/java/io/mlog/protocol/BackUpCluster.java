@@ -8,7 +8,8 @@ import java.util.Optional;
  * second until {@code done} is true.
  *
  * <p>The backup then has what was acknowledged before the first request, except in the topics of
- * {@code notCovered}.
+ * {@code notCovered}, which have opted out or paused their uploads. If any other topic is not
+ * backed up, the last request fails with POLICY_VIOLATION.
  */
 public final class BackUpCluster {
     private BackUpCluster() {}
@@ -17,8 +18,10 @@ public final class BackUpCluster {
      * The request.
      *
      * @param run from the previous response; 0 or an unknown value starts a new run
+     * @param allTopics whether to back up, from now on, every topic that does not opt out
      */
-    public record Request(@OmitDefault long run) implements RpcRequest<Response> {
+    public record Request(@OmitDefault long run, @OmitDefault boolean allTopics)
+            implements RpcRequest<Response> {
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -109,7 +109,7 @@ public final class RemoteSettings {
                             100,
                             TimeUnit.DAYS.toMillis(7),
                             "ms",
-                            "Target time for uploading a committed record of a tiered topic. The topic config remote.copy.lag.ms can delay uploads further.")
+                            "Target time for uploading a committed record. The topic config remote.copy.lag.ms can delay uploads further.")
                     .with(CLUSTER_WIDE);
     public static final Setting<Long> UPLOAD_BYTES_PER_SECOND =
             number(

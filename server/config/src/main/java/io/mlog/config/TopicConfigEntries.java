@@ -3,6 +3,7 @@ package io.mlog.config;
 import io.mlog.config.KafkaBrokerConfigs.Known;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ResolvedConfig;
+import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.core.metadata.image.TopicConfig;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
@@ -70,7 +71,11 @@ public final class TopicConfigEntries {
         }
         ResolvedConfig builtIn =
                 TopicConfigs.resolve(config, Map.of(), Map.of(), topic.replicationFactor());
-        values.add(new Fallback(builtIn.value(), ConfigEntry.Source.DEFAULT));
+        String byDefault =
+                config.name().equals(TopicConfigs.REMOTE_BACKUP_ENABLE)
+                        ? Boolean.toString(TopicBackups.defaultOf(topic))
+                        : builtIn.value();
+        values.add(new Fallback(byDefault, ConfigEntry.Source.DEFAULT));
         // Tools would try forever to remove an inherited value that is reported as the topic's own.
         if (config.name().equals(TopicConfigs.CLEANUP_POLICY)
                 && own != null

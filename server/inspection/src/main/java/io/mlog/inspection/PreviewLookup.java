@@ -13,6 +13,8 @@ import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.core.metadata.image.TopicBackups;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.inspection.RecordCounter.Count;
 import io.mlog.model.Acl;
@@ -182,7 +184,7 @@ final class PreviewLookup {
     }
 
     private void configs(TopicImage topic, TopicImage after) {
-        RecordLoss loss = settings.lossOf(topic.name(), topic.configs(), after.configs());
+        RecordLoss loss = settings.lossOf(topic.name(), withBackup(topic), withBackup(after));
         List<String> retention = loss.ofRetention();
         if (!retention.isEmpty()) {
             retention(topic, after, retention, loss);
@@ -208,6 +210,15 @@ final class PreviewLookup {
                     _ -> 0,
                     Undo.NOT_NEEDED);
         }
+    }
+
+    /** The topic's own configs, and whether it is backed up without being tiered. */
+    private static Map<String, String> withBackup(TopicImage topic) {
+        Map<String, String> configs = new HashMap<>(topic.configs());
+        configs.put(
+                TopicConfigs.REMOTE_BACKUP_ENABLE,
+                Boolean.toString(TopicBackups.isBackupOnly(topic)));
+        return configs;
     }
 
     private void retention(

@@ -30,6 +30,9 @@ public final class TieredLog {
     /** Group state that waits for its upload grows by this many segments before it is cleaned. */
     private static final int MOST_WAITING_SEGMENTS = 8;
 
+    /** The compaction of a topic without tiering waits this long for its backup. */
+    private static final long MAX_COMPACTION_WAIT_MS = 60_000;
+
     private final ReplicaState replica;
 
     /**
@@ -40,6 +43,7 @@ public final class TieredLog {
     private volatile Uploads uploads = Uploads.IDLE;
     private volatile int rewritingEpoch = -1;
     private volatile @Nullable Pruned pruned;
+    private volatile @Nullable AwaitedUpload awaited;
     private volatile @Nullable FailedRead failedRead;
 
     private volatile @Nullable Missing missing;
@@ -64,6 +68,8 @@ public final class TieredLog {
     }
 
     private record Pruned(int leaderEpoch, long logEnd) {}
+
+    private record AwaitedUpload(long end, long sinceMs) {}
 
     private record FailedRead(long offset, long atMs, String problem) {}
 
@@ -251,9 +257,45 @@ public final class TieredLog {
         if (rewritingEpoch >= 0 && rewritingEpoch == replica.role().leaderEpoch()) {
             return 0;
         }
-        return policy().uploads() && !outgrowsBackup()
+        return policy().uploads() && !outgrowsBackup() && !hasWaitedForBackup()
                 ? Math.min(replica.stableEnd(), remote().end())
                 : replica.stableEnd();
+    }
+
+    /**
+     * Whether a topic without tiering has a closed segment that is not backed up, and could be
+     * compacted.
+     */
+    public boolean delaysCompaction() {
+        return isBackupOnly()
+                && replica.settings().topic().compact()
+                && remote().end() < closedEnd();
+    }
+
+    /**
+     * Waiting saves a rewrite of the backup, but a failing store must not fill the disk with a
+     * topic that never chose to depend on the store. Concurrent calls only shift the time a little.
+     */
+    private boolean hasWaitedForBackup() {
+        long nowMs = replica.context().timer().nowMs();
+        AwaitedUpload upload = awaited;
+        if (!delaysCompaction()) {
+            upload = null;
+        } else if (upload == null || remote().end() >= upload.end) {
+            upload = new AwaitedUpload(closedEnd(), nowMs);
+        }
+        awaited = upload;
+        return upload != null && nowMs - upload.sinceMs >= MAX_COMPACTION_WAIT_MS;
+    }
+
+    private long closedEnd() {
+        PartitionLog log = replica.log();
+        long end = Math.min(log.activeBaseOffset(), replica.stableEnd());
+        return end > log.logStartOffset() ? end : 0;
+    }
+
+    private boolean isBackupOnly() {
+        return replica.settings().topic().remote().backupOnly();
     }
 
     /**
@@ -420,12 +462,17 @@ public final class TieredLog {
     OffsetFound earliestLocal() {
         long start = Math.max(replica.log().logStartOffset(), startOffset());
         return new OffsetFound(
-                start, -1, isInUse() ? epochAt(start) : replica.role().leaderEpoch());
+                start,
+                -1,
+                isInUse() && !isBackupOnly() ? epochAt(start) : replica.role().leaderEpoch());
     }
 
-    /** As in Kafka, a deleted record still counts, but has no leader epoch. */
+    /**
+     * As in Kafka, a deleted record still counts, but has no leader epoch. A mere backup does not
+     * count.
+     */
     OffsetFound latestUploaded() {
-        RemoteLog remote = remote();
+        RemoteLog remote = isBackupOnly() ? RemoteLog.NONE : remote();
         if (!remote.isEmpty()) {
             return new OffsetFound(remote.end() - 1, -1, remote.lastEpoch());
         }
@@ -440,7 +487,7 @@ public final class TieredLog {
         boolean paused = configs.enabled() && configs.copyDisabled();
         boolean tiered = !remote.isEmpty() || policy().uploads() || paused;
         long pending = TierPlan.firstWaiting(remote, replica.log().logStartOffset());
-        return tiered && pending < readableEnd
+        return tiered && !isBackupOnly() && pending < readableEnd
                 ? new OffsetFound(pending, -1, epochAt(pending))
                 : new OffsetFound(-1, -1, -1);
     }

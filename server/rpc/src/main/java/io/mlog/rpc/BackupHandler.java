@@ -17,7 +17,7 @@ record BackupHandler(Services services) {
     private void backUp(BackUpCluster.Request request, Call call) {
         if (!ControllerRedirect.sent(services, call, "a backup")) {
             call.answerWhenDone(
-                    backup().backUp(request.run()),
+                    backup().backUp(request.run(), request.allTopics()),
                     now ->
                             new BackUpCluster.Response(
                                     now.run(),

@@ -94,7 +94,8 @@ final class ResourceListing {
                 values(
                         services.broker()
                                 .topicConfigs(
-                                        new TopicImage("new", TopicId.ZERO, List.of(), Map.of())));
+                                        new TopicImage("new", TopicId.ZERO, List.of(), Map.of())
+                                                .inheriting(image.defaultsInEffect())));
         // It depends on the replication factor.
         defaults.remove(TopicConfigs.MIN_INSYNC_REPLICAS);
         // No topic inherits these two: they are stored in each new topic.

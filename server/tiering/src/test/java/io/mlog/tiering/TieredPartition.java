@@ -20,7 +20,6 @@ import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.fixtures.ManualTimer;
-import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -142,7 +141,10 @@ final class TieredPartition implements MetadataLog {
         this(configs, 1L << 40, TierPolicy.OBJECT_BYTES, 0);
     }
 
-    /** The topic also gets {@code more} partitions after the first one, in {@link #others}. */
+    /**
+     * The topic also gets {@code more} partitions after the first one, in {@link #others}. It is
+     * tiered unless it sets {@code remote.backup.enable}.
+     */
     TieredPartition(Map<String, String> configs, long bytesPerSecond, int objectBytes, int more)
             throws IOException {
         this(NAME, UploadSchedule.BY_POLICY, configs, bytesPerSecond, objectBytes, more);
@@ -182,6 +184,9 @@ final class TieredPartition implements MetadataLog {
                                 "local.retention.ms",
                                 "0"));
         all.putAll(configs);
+        if (configs.containsKey("remote.backup.enable")) {
+            all.remove("remote.storage.enable");
+        }
         HostPort address = new HostPort("127.0.0.1", 1);
         apply(new CreateCluster("cluster"));
         apply(
@@ -199,9 +204,12 @@ final class TieredPartition implements MetadataLog {
         DataDirectory data =
                 DataDirectory.open(files, Path.of("/data"), 0, Clock.systemUTC(), new Random(1));
         data.claim("cluster", "node-1");
-        partition = open(data, name, TestSettings.of(all));
+        if (configs.containsKey("remote.backup.enable")) {
+            apply(new MetadataCommand.BackUpAllTopics());
+        }
+        partition = open(data, name, settings());
         for (int index = 1; index <= more; index++) {
-            others.add(open(data, new TopicPartition(name.topic(), index), TestSettings.of(all)));
+            others.add(open(data, new TopicPartition(name.topic(), index), settings()));
         }
         records = new LocalRecords(hosted, timer, Runnable::run, timer, memory);
     }
@@ -241,6 +249,10 @@ final class TieredPartition implements MetadataLog {
         opened.apply(new PartitionView(1, 0, 0, List.of(1), List.of(1), 1, Map.of(1, 10L)));
         hosted.add(opened);
         return opened;
+    }
+
+    private TopicSettings settings() {
+        return TopicSettings.of(image().topic(TOPIC).orElseThrow(), Map.of());
     }
 
     private static LogConfig logConfig(TopicSettings settings) {
@@ -350,7 +362,7 @@ final class TieredPartition implements MetadataLog {
         Map<String, String> all = new HashMap<>(image().topic(TOPIC).orElseThrow().configs());
         all.putAll(changes);
         apply(new MetadataCommand.ReplaceTopicConfigs(NAME.topic(), all));
-        TopicSettings settings = TestSettings.of(all);
+        TopicSettings settings = settings();
         partition.update(new PartitionSettings(settings), logConfig(settings));
     }
 

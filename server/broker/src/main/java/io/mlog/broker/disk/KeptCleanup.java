@@ -179,9 +179,14 @@ final class KeptCleanup {
      */
     private static boolean covers(Partition replica, KeptLog log, long bytes) {
         int epoch = replica.log().epochForOffset(log.endOffset() - 1);
+        // A backup repeats the local records, so its size is no evidence of further ones.
+        long remoteBytes =
+                replica.tiered().policy().topic().remote().backupOnly()
+                        ? 0
+                        : replica.tiered().remote().bytes();
         return (log.endOffset() <= replica.log().logStartOffset() || epoch == log.lastEpoch())
                 && replica.tiered().startOffset() <= log.startOffset()
                 && replica.undeletedEndOffset() >= log.endOffset()
-                && replica.log().sizeBytes() + replica.tiered().remote().bytes() >= bytes;
+                && replica.log().sizeBytes() + remoteBytes >= bytes;
     }
 }

@@ -248,6 +248,9 @@ public final class ClientTopics implements TopicService {
             Optional.ofNullable(configs.get(TopicConfigs.DELETION_PROTECTION))
                     .filter(value -> !value.equals(current.get(TopicConfigs.DELETION_PROTECTION)))
                     .ifPresent(value -> checkProtection(topic, value));
+            Optional.ofNullable(configs.get(TopicConfigs.REMOTE_BACKUP_ENABLE))
+                    .filter(value -> !value.equals(current.get(TopicConfigs.REMOTE_BACKUP_ENABLE)))
+                    .ifPresent(TopicConfigs.known(TopicConfigs.REMOTE_BACKUP_ENABLE)::check);
             unknown.forEach(
                     keepUnknownConfigs.getAsBoolean()
                             ? ConfigNames::rejectNearMiss

@@ -83,6 +83,7 @@ final class CommandDispatcher {
                     case MetadataCommand.SetBalanceProgress c -> BalanceDecider.progress(image, c);
                     case MetadataCommand.MarkLeaving c -> BrokerDecider.markLeaving(image, c);
                     case MetadataCommand.SetStoreIdentity c -> RemoteDecider.identify(image, c);
+                    case MetadataCommand.BackUpAllTopics _ -> BackupDecider.backUpAll(image);
                     case MetadataCommand.EndBacklogs c -> BacklogDecider.end(image, c);
                     case MetadataCommand.CommitRemote c -> RemoteDecider.commit(image, c);
                     case MetadataCommand.Restore c -> RestoreDecider.restore(image, c);

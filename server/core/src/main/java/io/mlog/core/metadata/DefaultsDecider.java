@@ -67,7 +67,11 @@ final class DefaultsDecider {
         }
         return List.of(
                 new MetadataRecord.DefaultsChanged(
-                        new ClusterDefaults(before.sinceBootstrap(), declared, before.agreed())));
+                        new ClusterDefaults(
+                                before.sinceBootstrap(),
+                                declared,
+                                before.agreed(),
+                                before.backups())));
     }
 
     /** Whether the command only reveals the retention that the broker has had all along. */
@@ -139,7 +143,12 @@ final class DefaultsDecider {
         agreed.putAll(common);
         agreed.keySet().removeAll(RetentionPolicy.SETTINGS);
         all.removeIf(Map::isEmpty);
-        var after = new ClusterDefaults(image.defaults().sinceBootstrap(), declared, agreed);
+        var after =
+                new ClusterDefaults(
+                        image.defaults().sinceBootstrap(),
+                        declared,
+                        agreed,
+                        image.defaults().backups());
         return after.equals(image.defaults())
                 ? List.of()
                 : withEffects(image, new MetadataRecord.DefaultsChanged(after));

@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.ConfigChanged;
 import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -59,6 +60,11 @@ public final class DeletionProtection {
         if (TopicConfigs.enablesTiering(before.configs())
                 && !TopicConfigs.enablesTiering(after.configs())) {
             throw rejection(before.name(), "its remote records cannot be deleted");
+        }
+        if (TopicBackups.isBackupOnly(before)
+                && !TopicBackups.isBackupOnly(after)
+                && !TopicConfigs.enablesTiering(after.configs())) {
+            throw rejection(before.name(), "its backup cannot be deleted");
         }
     }
 

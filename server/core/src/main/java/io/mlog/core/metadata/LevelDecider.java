@@ -2,6 +2,7 @@ package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.MetadataCommand.RaiseLevel;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
@@ -42,6 +43,7 @@ final class LevelDecider {
         List<MetadataRecord> records = new ArrayList<>(List.of(new LevelRaised(command.level())));
         records.addAll(BacklogDecider.raise(image, command.level()));
         records.addAll(DefaultsDecider.raise(image, command.level()));
+        records.addAll(BackupDecider.raise(ImageReplay.replay(image, records)));
         return Decision.accept(records);
     }
 

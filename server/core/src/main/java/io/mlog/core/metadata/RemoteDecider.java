@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataCommand.SetStoreIdentity;
+import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -10,6 +11,7 @@ import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.RemoteLogChanged;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -37,10 +39,13 @@ final class RemoteDecider {
 
     static Decision identify(MetadataImage image, SetStoreIdentity command) {
         LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
-        return Decision.accept(
-                image.remote().identity().equals(command.expected())
-                        ? List.of(new MetadataRecord.StoreIdentityChanged(command.next()))
-                        : List.of());
+        if (!image.remote().identity().equals(command.expected())) {
+            return Decision.accept(List.of());
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.StoreIdentityChanged(command.next()));
+        records.addAll(BackupDecider.raise(ImageReplay.replay(image, records)));
+        return Decision.accept(records);
     }
 
     static Decision commit(MetadataImage image, CommitRemote command) {
@@ -85,11 +90,16 @@ final class RemoteDecider {
 
     /**
      * Extends a truncation to the whole log if its tail may have left traces before it (R16):
-     * compaction removes replaced keys, and objects record the outcomes of transactions.
+     * compaction removes replaced keys, and objects record the outcomes of transactions. A mere
+     * backup is uploaded again instead.
      */
     static LinkedTopic.Truncation widen(
             LinkedTopic.Truncation wanted, TopicImage topic, RemoteLog remote) {
-        return isCompacted(topic.configs()) || !remote.isEmpty() || remote.end() > wanted.offset()
+        boolean storeIsAffected =
+                TopicBackups.isBackupOnly(topic)
+                        ? remote.start() > wanted.offset()
+                        : !remote.isEmpty() || remote.end() > wanted.offset();
+        return isCompacted(topic.configs()) || storeIsAffected
                 ? new LinkedTopic.Truncation(0, wanted.saveFrom())
                 : wanted;
     }
@@ -131,19 +141,28 @@ final class RemoteDecider {
 
     private static RemoteLog after(MetadataImage image, RemoteLog present, RemoteChange change) {
         return switch (change) {
-            case RemoteChange.Rebuilt _ ->
-                    truncation(image, change.partition()).equals(Optional.of(0L))
-                            ? present.reset()
-                            : present;
+            case RemoteChange.Rebuilt _ -> {
+                long end = truncation(image, change.partition()).orElse(Long.MAX_VALUE);
+                if (end == 0) {
+                    yield present.reset();
+                }
+                yield image.level() >= MetadataLevel.TOPIC_BACKUPS && present.end() > end
+                        ? clearedBelow(present, end)
+                        : present;
+            }
             case RemoteChange.Truncated _ -> {
                 long end = truncation(image, change.partition()).orElse(Long.MAX_VALUE);
-                yield present.withGaps(
-                        present.gaps().stream().filter(gap -> gap.to() <= end).toList());
+                // Objects below the truncation may have the outcomes of removed transactions.
+                boolean outdated =
+                        end != Long.MAX_VALUE && !present.isEmpty() && isBackupOnly(image, change);
+                yield (outdated ? clearedBelow(present, end) : present)
+                        .withGaps(present.gaps().stream().filter(gap -> gap.to() <= end).toList());
             }
             case RemoteChange.Released _ -> {
                 LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
                 TopicImage topic = image.topic(change.partition().topicId()).orElseThrow();
                 yield isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE)
+                                || TopicBackups.isBackupOnly(topic)
                         ? present
                         : present.cleared();
             }
@@ -165,15 +184,27 @@ final class RemoteDecider {
         };
     }
 
+    private static boolean isBackupOnly(MetadataImage image, RemoteChange change) {
+        return TopicBackups.isBackupOnly(image.topic(change.partition().topicId()).orElseThrow());
+    }
+
+    /** A log without objects that starts at or below the offset. */
+    private static RemoteLog clearedBelow(RemoteLog log, long offset) {
+        return log.reset().startingAt(Math.min(log.start(), offset)).withGaps(log.gaps());
+    }
+
     /**
      * Checks a change of a topic's configs against its records in the store, and returns the
-     * records that delete them if the change disables tiering.
+     * records that delete them if the change disables tiering or the backup.
      */
     static List<MetadataRecord> reconfigure(
             MetadataImage image, TopicImage topic, Map<String, String> after) {
         Map<Integer, RemoteLog> logs = new TreeMap<>(image.remote().of(topic.id()));
         boolean stored = logs.values().stream().anyMatch(log -> !log.isEmpty());
+        TopicImage changed = topic.withConfigs(after);
+        boolean wasBackup = TopicBackups.isBackupOnly(topic);
         if (stored
+                && !wasBackup
                 && isCompacted(after)
                 && !isCompacted(topic.configs())
                 && !InternalTopics.contains(topic.name())) {
@@ -186,17 +217,25 @@ final class RemoteDecider {
         boolean confirmedNow =
                 isSet(after, TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)
                         && !isSet(topic.configs(), TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE);
+        boolean endsBackup = wasBackup && !TopicBackups.isBackupOnly(changed);
+        BackupDecider.checkBeginning(image, topic, changed);
         if (isSet(after, TopicConfigs.REMOTE_STORAGE_ENABLE)
-                || !(confirmedNow || isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE))) {
+                || (wasBackup && !endsBackup)
+                || !(confirmedNow
+                        || endsBackup
+                        || isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE))) {
             return List.of();
         }
-        if (stored && !isSet(after, TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)) {
+        boolean unconfirmed = stored && !isSet(after, TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE);
+        if (unconfirmed && endsBackup) {
+            BackupDecider.requireConfirmedEnd(changed);
+        } else if (unconfirmed) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
                     "disabling remote.storage.enable deletes the remote records of topic '%s': also set remote.log.delete.on.disable=true to confirm that, or set remote.log.copy.disable=true to stop uploads and keep the records"
                             .formatted(topic.name()));
         }
-        boolean defers = image.level() >= MetadataLevel.SAFEGUARDS;
+        boolean defers = image.level() >= MetadataLevel.SAFEGUARDS && !wasBackup;
         List<MetadataRecord> records = new ArrayList<>();
         logs.forEach((index, log) -> {
             TopicIdPartition id = new TopicIdPartition(topic.id(), index);

@@ -95,7 +95,7 @@ public final class TierPlan {
     }
 
     private static Step nextInStore(TierPolicy policy, RemoteLog remote, Local local, long nowMs) {
-        if (policy.uploads() && policy.keptLocally() && needsRewrite(remote, local)) {
+        if (policy.uploads() && policy.keptLocally() && needsRewrite(policy, remote, local)) {
             return Step.REWRITE;
         }
         if (hasHole(policy, remote, local) || (policy.uploads() && isDue(policy, remote, local))) {
@@ -203,7 +203,8 @@ public final class TierPlan {
         return policy.keptLocally()
                 && !remote.isEmpty()
                 && local.start() > remote.start()
-                && local.stableEnd() <= firstWaiting(remote, local.start());
+                && (!policy.replacesRecords()
+                        || local.stableEnd() <= firstWaiting(remote, local.start()));
     }
 
     /**
@@ -213,8 +214,10 @@ public final class TierPlan {
         return local.cleanedOffset() > firstWaiting(remote, local.start());
     }
 
-    private static boolean needsRewrite(RemoteLog remote, Local local) {
-        boolean tooLarge = remote.bytes() > 2 * local.bytes() + LEAST_REWRITE_BYTES;
+    private static boolean needsRewrite(TierPolicy policy, RemoteLog remote, Local local) {
+        boolean tooLarge =
+                policy.replacesRecords()
+                        && remote.bytes() > 2 * local.bytes() + LEAST_REWRITE_BYTES;
         return (isOutdated(remote, local) || tooLarge || local.erasureDue())
                 && local.stableEnd() > local.start()
                 && local.stableEnd() >= Math.max(remote.end(), local.cleanedOffset());

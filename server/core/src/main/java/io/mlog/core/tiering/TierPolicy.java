@@ -44,7 +44,9 @@ public record TierPolicy(
         boolean isState = internal.isPresent();
         boolean wanted =
                 internal.map(InternalTopic::isBackedUp)
-                        .orElse(topic.remote().enabled() && !topic.remote().copyDisabled());
+                        .orElse(
+                                (topic.remote().enabled() || topic.remote().backupOnly())
+                                        && !topic.remote().copyDisabled());
         return new TierPolicy(
                 topic,
                 hasStore && wanted,
@@ -67,9 +69,20 @@ public record TierPolicy(
         return !topic.remote().enabled() && !keptLocally && !uploads;
     }
 
-    /** Compaction and the coordinators need the whole log on the local disk. */
+    /**
+     * Compaction and the coordinators need the whole log on the local disk, and only tiering may
+     * shorten it.
+     */
     public static boolean isKeptLocally(String name, TopicSettings topic) {
-        return topic.compact() || InternalTopics.contains(name);
+        return topic.compact() || topic.remote().backupOnly() || InternalTopics.contains(name);
+    }
+
+    /**
+     * Whether later records replace those that the log removes. Its backup must then have the later
+     * records before it drops the earlier ones.
+     */
+    public boolean replacesRecords() {
+        return keptLocally && (topic.compact() || !topic.remote().backupOnly());
     }
 
     /** Whether an object, or a run of them, with this age is beyond the retention time. */

@@ -46,7 +46,7 @@ class TopicConfigsTest {
                                 1,
                                 Durability.GROUP,
                                 TopicSettings.Validation.OFF,
-                                new TopicSettings.Remote(false, false, -1, -1, 0, -1),
+                                new TopicSettings.Remote(false, false, false, -1, -1, 0, -1),
                                 false));
     }
 

@@ -11,8 +11,13 @@ import java.util.concurrent.CompletableFuture;
  * io.mlog.model.MlogException}.
  */
 public interface BackupService {
-    /** Advances a run that uploads everything acknowledged before it. An unknown ID starts one. */
-    CompletableFuture<Progress> backUp(long run);
+    /**
+     * Advances a run that uploads everything acknowledged before it. An unknown ID starts one. The
+     * run fails at its end if a topic is neither backed up nor has opted out.
+     *
+     * @param allTopics whether a new run first makes the backup the default of all topics
+     */
+    CompletableFuture<Progress> backUp(long run, boolean allTopics);
 
     /** Asks all leaders for the oldest data that is not uploaded. */
     CompletableFuture<Age> age();

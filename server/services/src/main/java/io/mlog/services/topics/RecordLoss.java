@@ -4,6 +4,7 @@ import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
 import static io.mlog.core.metadata.image.TopicConfigs.DELETE_RETENTION_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.MAX_COMPACTION_LAG_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.MIN_COMPACTION_LAG_MS;
+import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_BACKUP_ENABLE;
 import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_STORAGE_ENABLE;
 import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_BYTES;
 import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_MS;
@@ -88,6 +89,11 @@ public record RecordLoss(Map<String, String> before, Map<String, String> after) 
         List<String> reasons = new ArrayList<>();
         if (turnsOff(ACCEPTS_DEAD_LETTERS)) {
             reasons.add("share groups discard the dead letters that this topic no longer accepts");
+        }
+        if (turnsOff(REMOTE_BACKUP_ENABLE)
+                && !isOn(before, REMOTE_STORAGE_ENABLE)
+                && !isOn(after, REMOTE_STORAGE_ENABLE)) {
+            reasons.add("the topic's backup is deleted, so a restore brings the topic back empty");
         }
         if (!isOn(before, UNCLEAN_LEADER_ELECTION) && isOn(after, UNCLEAN_LEADER_ELECTION)) {
             reasons.add("an unclean election can lose acknowledged records");

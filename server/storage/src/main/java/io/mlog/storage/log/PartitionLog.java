@@ -487,6 +487,11 @@ public final class PartitionLog {
         return LogSegments.estimateBytesFrom(log.segments().list(), offset);
     }
 
+    /** The first offset that is not in a closed segment. */
+    public long activeBaseOffset() {
+        return log.segments().active().baseOffset();
+    }
+
     /** Number of segments, the active one included. */
     public int segmentCount() {
         return log.segments().list().length;

@@ -25,8 +25,9 @@ final class BackupRun {
     private final MetadataLog log;
     private final UploadSurvey survey;
     private final String schemasTopic;
-    private final BackupPoint point;
-    private final MetadataImage atStart;
+    private final BiPredicate<TopicImage, PartitionImage> scope;
+    private BackupPoint point;
+    private MetadataImage atStart;
 
     /** The metadata index that has all the uploads; 0 while records are missing. */
     private long index;
@@ -44,6 +45,7 @@ final class BackupRun {
         this.log = log;
         this.survey = survey;
         this.schemasTopic = schemasTopic;
+        this.scope = scope;
         this.atStart = log.image();
         this.point = new BackupPoint(atStart, this::isCovered, scope);
     }
@@ -65,6 +67,12 @@ final class BackupRun {
     private synchronized Progress learn(Uploads uploads) {
         MetadataImage image = log.image();
         busy = uploads.busy();
+        if (image.defaults().backups() != atStart.defaults().backups()) {
+            // More topics are covered now, as after the first contact with the store.
+            atStart = image;
+            point = new BackupPoint(atStart, this::isCovered, scope);
+            index = 0;
+        }
         point.learn(uploads.ends());
         if (point.reach(image) && index == 0 && uploads.damaged().isEmpty()) {
             index = image.appliedIndex();

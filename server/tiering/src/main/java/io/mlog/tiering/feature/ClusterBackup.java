@@ -1,6 +1,9 @@
 package io.mlog.tiering.feature;
 
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Coverage;
@@ -64,16 +67,50 @@ public final class ClusterBackup implements Feature, BackupService {
     }
 
     @Override
-    public synchronized CompletableFuture<Progress> backUp(long run) {
+    public synchronized CompletableFuture<Progress> backUp(long run, boolean allTopics) {
         Optional<String> inactive = whyInactive();
         if (inactive.isPresent()) {
             return CompletableFuture.failedFuture(
                     new MlogException(ErrorCode.INVALID_REQUEST, inactive.get()));
         }
         BackupRun known = runs.get(run);
-        return known != null
-                ? known.advance()
-                : start((_, _) -> true).thenCompose(BackupRun::advance);
+        CompletableFuture<Progress> progress =
+                known != null
+                        ? known.advance()
+                        : (allTopics
+                                        ? backUpAllTopics()
+                                        : CompletableFuture.<Void>completedFuture(null))
+                                .thenCompose(_ -> start((_, _) -> true))
+                                .thenCompose(BackupRun::advance);
+        return progress.thenApply(now -> {
+            if (now.waitingFor().isEmpty()) {
+                undecided().requireNone(now.notCovered());
+            }
+            return now;
+        });
+    }
+
+    /** A broker of an earlier release could not even read the command. */
+    private CompletableFuture<Void> backUpAllTopics() {
+        int level = broker.log().image().level();
+        if (level < MetadataLevel.TOPIC_BACKUPS) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "backing up topics without tiering needs metadata version %d, but the cluster is at version %d: finish the upgrade of the cluster first"
+                                    .formatted(MetadataLevel.TOPIC_BACKUPS, level)));
+        }
+        return broker.log()
+                .submit(new MetadataCommand.BackUpAllTopics())
+                .thenAccept(result -> {
+                    if (result instanceof CommandResult.Refused rejected) {
+                        throw rejected.toException();
+                    }
+                });
+    }
+
+    private UndecidedTopics undecided() {
+        return UndecidedTopics.of(broker.log().image(), settings.schemasTopic());
     }
 
     private CompletableFuture<BackupRun> start(BiPredicate<TopicImage, PartitionImage> scope) {
@@ -177,6 +214,9 @@ public final class ClusterBackup implements Feature, BackupService {
                     new OldBackupFindings(broker.log().image(), settings.uploadMs(), report);
             findings.report(local.waiting(), order.offline());
             findings.reportPauses(broker.hosted().all());
+        }
+        if (whyInactive().isEmpty()) {
+            undecided().report(report);
         }
     }
 

@@ -54,7 +54,7 @@ final class StoreHealth implements Feature {
             report.broker(
                     Level.ADVICE,
                     FindingCause.STORE_REMOVED,
-                    "%s has no remote store, so it no longer backs up group offsets, schemas and metadata. To continue the backup, restart it with its other settings and the store: mlog server --remote-store=URL."
+                    "%s has no remote store, so it no longer backs up records, group offsets, schemas and metadata. To continue the backup, restart it with its other settings and the store: mlog server --remote-store=URL."
                             .formatted(node));
         }
     }

@@ -357,7 +357,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
             decide(State.WRONG_STORE, identity, mismatch(seen.listed, identity));
         } else {
             // The ID is new, so that no broker continues on a store of which this one is a copy.
-            return establish(seen.listed, identity)
+            return after(chooseBackups(seen), () -> establish(seen.listed, identity))
                     .exceptionallyCompose(thrown -> {
                         // All brokers of a new cluster propose its first identity, and one wins.
                         boolean recordedMeanwhile =
@@ -368,6 +368,21 @@ public final class StoreGuard implements RemoteObjects.Gate {
                     });
         }
         return done();
+    }
+
+    /**
+     * Backs up all topics if the cluster has never used a store. This precedes the first identity,
+     * without which nothing is uploaded, so no backup is complete before the choice.
+     */
+    private CompletableFuture<Void> chooseBackups(Seen seen) {
+        MetadataImage image = seen.before;
+        boolean isFirstUse =
+                !image.remote().identity().isRecorded()
+                        && !image.remote().isUsed()
+                        && seen.backups.isEmpty();
+        return isFirstUse && image.level() >= MetadataLevel.TOPIC_BACKUPS
+                ? submit(new MetadataCommand.BackUpAllTopics())
+                : done();
     }
 
     private CompletableFuture<Void> establish(IdentityObjects listed, StoreIdentity old) {

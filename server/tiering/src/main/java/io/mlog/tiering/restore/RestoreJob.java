@@ -89,6 +89,9 @@ final class RestoreJob {
         if (image.level() >= MetadataLevel.SAFEGUARDS) {
             submit(plan.raiseSchemaIds());
         }
+        if (plan.backsUpAllTopics() && image.level() >= MetadataLevel.TOPIC_BACKUPS) {
+            submit(new MetadataCommand.BackUpAllTopics());
+        }
         RestoredSettings.access(plan.access(), image.access()).forEach(this::submit);
         RestoredSettings.configs(plan.configs(), image).forEach(this::submit);
         List<TopicImage> group = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
+import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.tiering.Coverage;
@@ -85,8 +86,18 @@ final class RestorePlan {
         }
     }
 
-    /** Omitting the denials of groups and roles would open topics. */
-    private static void requireVersionFor(MetadataImage source, int level) {
+    /**
+     * An earlier version would delete the backups of topics without tiering. Omitting the denials
+     * of groups and roles would open topics.
+     */
+    static void requireVersionFor(MetadataImage source, int level) {
+        if (level < MetadataLevel.TOPIC_BACKUPS
+                && source.topicsByName().values().stream().anyMatch(TopicBackups::isBackupOnly)) {
+            throw new MlogException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the backup has topics without tiering, which need metadata version %d, but the cluster is at metadata version %d: upgrade every broker, and remove max-metadata-version"
+                            .formatted(MetadataLevel.TOPIC_BACKUPS, level));
+        }
         boolean hasGroups =
                 source.access().asEdits().stream().anyMatch(AccessEdit::namesGroupOrRole)
                         || source.configs().values().stream()
@@ -119,6 +130,11 @@ final class RestorePlan {
     /** The source may have assigned more schema IDs after its backup, in any context. */
     MetadataCommand raiseSchemaIds() {
         return new MetadataCommand.RaiseSchemaIds(source.schemaIds().afterLoss());
+    }
+
+    /** Whether the restored topics need the default under which the source backed them up. */
+    boolean backsUpAllTopics() {
+        return source.defaults().backups() == TopicBackups.BY_DEFAULT;
     }
 
     AccessImage access() {

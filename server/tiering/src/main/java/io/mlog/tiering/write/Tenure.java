@@ -19,6 +19,12 @@ final class Tenure {
      */
     private static final long SLACK_MS = 5000;
 
+    /**
+     * After this many failures in a row, a rewrite no longer pauses the compaction of a topic
+     * without tiering.
+     */
+    private static final int MAX_REWRITE_ATTEMPTS = 8;
+
     final Partition partition;
     final int leaderEpoch;
     final BackupErasure erasure = new BackupErasure();
@@ -144,7 +150,7 @@ final class Tenure {
                 && !waiting
                 && !hasProblem()
                 && rewrite == null
-                && !policy.keptLocally()
+                && !policy.replacesRecords()
                 && (!policy.isDisabled() || partition.tiered().remote().isEmpty());
     }
 
@@ -186,6 +192,10 @@ final class Tenure {
         busy = false;
         problem = why;
         notBeforeMs = nowMs + pace.retryMs(++attempts);
+        if (attempts >= MAX_REWRITE_ATTEMPTS
+                && partition.tiered().policy().topic().remote().backupOnly()) {
+            rewriting(null);
+        }
     }
 
     /** Nothing is left to do, so an earlier failure no longer matters. */

@@ -95,7 +95,8 @@ final class Upload {
             upload(draft, draft.end(), context.clock().millis());
         }
         draft.startAt(task.remote.start());
-        if (task.policy.keptLocally() && draft.end() >= local.stableEnd()) {
+        if (task.policy.keptLocally()
+                && (!task.policy.replacesRecords() || draft.end() >= local.stableEnd())) {
             draft.startAt(local.start());
         }
         boolean sized = task.policy.topic().retentionBytes() >= 0 || task.keeper != null;
@@ -277,7 +278,7 @@ final class Upload {
                 StableReader.Read read =
                         partition.tiered().readLocal(offset, room, task.local.stableEnd());
                 held.add(read.records());
-                if (task.policy.keptLocally() && task.rewrite == null) {
+                if (task.policy.replacesRecords() && task.rewrite == null) {
                     BackupErasure.checkUncompacted(read.records(), offset);
                 }
                 add(object, read, offset);

@@ -165,7 +165,8 @@ public final class Uploader {
             step = TierPlan.nextOfRepair(remote, local, rewrite);
         } else if (step == Step.WAIT
                 && tenure.hasWaitingRecords()
-                && schedule.isUrgent(tenure.partition)) {
+                && (schedule.isUrgent(tenure.partition)
+                        || tenure.partition.tiered().delaysCompaction())) {
             step = Step.UPLOAD;
         }
         if (step == Step.WAIT) {

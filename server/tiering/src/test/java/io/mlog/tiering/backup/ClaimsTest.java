@@ -14,6 +14,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.remote.RestoreService;
@@ -199,7 +200,12 @@ class ClaimsTest {
 
     @Test
     void thePlanNamesAStartupDefaultThatOnlyTheSourceHad() throws IOException {
-        var defaults = new ClusterDefaults(true, Map.of(), Map.of("min-insync-replicas", "3"));
+        var defaults =
+                new ClusterDefaults(
+                        true,
+                        Map.of(),
+                        Map.of("min-insync-replicas", "3"),
+                        TopicBackups.UNAVAILABLE);
         MetadataImage strict =
                 ImageReplay.replay(
                         MetadataImage.EMPTY.stepped(1),

@@ -43,6 +43,11 @@ final class ClonedTargetTest {
             target.link(moving, source, moving + ".*");
             target.link(returning, source, returning + ".*");
             target.mlog("link", "cutover", returning, "--topics", returning, "--yes").ok();
+            // The backup would wait for the open transactions.
+            for (String topic : List.of(moving, returning)) {
+                new TieredTopic(target.admin(), topic, "")
+                        .set(Map.of("remote.backup.enable", "false"));
+            }
 
             try (var onSource = openTransaction(source.address(), Map.of(), moving);
                     var onTarget = openTransaction(target.address(), Map.of(), returning)) {

@@ -152,7 +152,7 @@ abstract class BackupMistakes {
     void theCommandSavesWhatWasAcknowledgedAndNamesTheRest() throws Exception {
         BrokerProcess source = start(BrokerProcess.in(directory.resolve("source")), RARELY);
         fill(source.address(), 1);
-        create(source.address(), "scratch", 1, Map.of());
+        create(source.address(), "scratch", 1, Map.of("remote.backup.enable", "false"));
         create(
                 source.address(),
                 "late",
@@ -181,7 +181,7 @@ abstract class BackupMistakes {
         create(address, "output", 1, TIERED);
         create(address, "idle", 1, TIERED);
         create(address, "jobs", 1, TIERED);
-        create(address, "enabled", 1, Map.of());
+        create(address, "enabled", 1, Map.of("remote.backup.enable", "false"));
         alter(address, OFFSETS, "segment.bytes", "16384");
         mlog(source, "config", "--group", "workers", "--set", "share.auto.offset.reset=earliest")
                 .ok();

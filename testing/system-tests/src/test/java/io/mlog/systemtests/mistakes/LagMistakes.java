@@ -163,7 +163,7 @@ abstract class LagMistakes {
                     1,
                     1,
                     Map.of("remote.storage.enable", "true", "cleanup.policy", "compact"));
-            admin.createTopic("scratch", 1, 1, Map.of());
+            admin.createTopic("scratch", 1, 1, Map.of("remote.backup.enable", "false"));
             produce(broker);
             admin.setOffsets(
                     "job", TOPICS.stream().map(topic -> new PartitionOffset(topic, 0, 4)).toList());

@@ -2,6 +2,7 @@ package io.mlog.systemtests.readme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,9 @@ final class JsonOutputTest {
             target.start();
             transcript.run("source", mlogAt(source));
             produce(source);
+            try (AdminClient admin = AdminClient.connect(source.address())) {
+                admin.alterTopic("jobs", Map.of("remote.backup.enable", Optional.of("false")));
+            }
             transcript.run("backup", mlogAt(source));
             transcript.run("link", mlogAt(target));
             transcript.run("fenced source", mlogAt(source));

@@ -54,7 +54,7 @@ class RestoreTest {
                         .containsPattern(
                                 "backup \\d+ of cluster " + source + ", written .* m?s ago")
                         .containsPattern("orders +2 .* m?s ago")
-                        .containsPattern("scratch +1 +- +not tiered: comes back empty");
+                        .containsPattern("scratch +1 +- +not backed up: comes back empty");
                 assertThat(shop.kafka.listTopics().names().get()).isEmpty();
 
                 assertThat(restore(broker.address(), store.url(), "--yes").ok().out())

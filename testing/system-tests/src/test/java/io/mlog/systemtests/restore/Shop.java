@@ -85,7 +85,8 @@ final class Shop implements AutoCloseable {
                                                         "true",
                                                         "cleanup.policy",
                                                         "compact")),
-                                new NewTopic("scratch", 1, replicas)))
+                                new NewTopic("scratch", 1, replicas)
+                                        .configs(Map.of("remote.backup.enable", "false"))))
                 .all()
                 .get();
         for (int i = 0; i < 10; i++) {

@@ -155,6 +155,26 @@ class TieredUndeleteTest {
         }
     }
 
+    @Test
+    void aWrongRetentionOfAnUntieredTopicIsUndoneWithItsBackup(@TempDir Path directory)
+            throws Exception {
+        StoreDirectory store = StoreDirectory.in(directory);
+        try (TestBroker broker = TestBroker.in(directory.resolve("data")).flag(store.flags());
+                Admin admin = KafkaClients.admin(broker.address())) {
+            broker.start();
+            TieredTopic topic = TieredTopic.with(admin, "plain", List.of(1), Map.of());
+            Numbered.write(broker.address(), topic, 20);
+            topic.await("it has a backup", () -> !store.objects(topic, ".manifest").isEmpty());
+            Numbered.write(broker.address(), topic, 5);
+
+            topic.set(WRONG);
+            awaitRemoval(topic, 25);
+            topic.set(CORRECTED);
+
+            Numbered.verify(broker.address(), undelete(admin, broker, "plain"), 0, 25);
+        }
+    }
+
     private static void commitAbortAndCommit(TestBroker broker, TieredTopic topic) {
         try (var producer =
                 KafkaClients.producer(broker.address(), Map.of("transactional.id", "pay"))) {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Bring the backup in the remote store up to date.",
             "The command returns when everything that was acknowledged before it can be restored."
-                    + " It names the topics whose records the backup does not cover."
+                    + " It names the topics that have opted out or paused their uploads, and fails if"
+                    + " the backup lacks any other topic."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -43,11 +44,17 @@ final class BackupCommand implements Callable<Integer> {
             description = "How long to wait for the uploads (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
+    @Option(
+            names = "--all-topics",
+            description =
+                    "From now on, back up every topic that does not opt out. Only a cluster that used its store before metadata version 13 needs this.")
+    private boolean allTopics;
+
     @Override
     public Integer call() throws InterruptedException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-            BackUpCluster.Response progress = admin.backUp(0);
+            BackUpCluster.Response progress = admin.backUp(new BackUpCluster.Request(0, allTopics));
             tell(progress);
             while (!progress.done()) {
                 if (System.nanoTime() - deadline > 0) {
@@ -89,7 +96,7 @@ final class BackupCommand implements Callable<Integer> {
                         .orElse("backed up: " + count + " and the metadata");
         if (!now.notCovered().isEmpty()) {
             text +=
-                    "\nnot covered, because tiering is off or paused: "
+                    "\nnot covered, so a restore lacks their records (opted out, or uploads paused): "
                             + String.join(", ", now.notCovered());
         }
         output.tell(

@@ -42,6 +42,18 @@ final class RestoreText {
         if (empty > 0) {
             lines.add(Plural.of(empty, "topic comes", "topics come") + " back empty");
         }
+        List<String> withoutBackup =
+                plan.topics().stream()
+                        .filter(topic ->
+                                topic.withRecords()
+                                        ? topic.bytes() == 0
+                                        : topic.uploadAgeMs().isEmpty())
+                        .map(RestoreCluster.Topic::name)
+                        .filter(name -> !InternalTopics.contains(name))
+                        .toList();
+        if (!withoutBackup.isEmpty()) {
+            lines.add("the backup has no records of: " + String.join(", ", withoutBackup));
+        }
         int leftOut = plan.topics().stream().mapToInt(topic -> leftOut(topic).size()).sum();
         if (leftOut > 0) {
             lines.add(
@@ -86,7 +98,7 @@ final class RestoreText {
     private static String lastUpload(RestoreCluster.Topic topic) {
         boolean uploaded = topic.uploadAgeMs().isPresent();
         if (!topic.withRecords()) {
-            return (uploaded ? "left out" : "not tiered") + ": comes back empty";
+            return (uploaded ? "left out" : "not backed up") + ": comes back empty";
         }
         String when = uploaded ? Elapsed.of(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
         return leftOut(topic).isEmpty()

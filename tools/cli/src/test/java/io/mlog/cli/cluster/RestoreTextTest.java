@@ -44,6 +44,20 @@ class RestoreTextTest {
     }
 
     @Test
+    void thePlanNamesTheTopicsOfWhichTheBackupHasNoRecords() {
+        List<Topic> topics =
+                List.of(
+                        WHOLE,
+                        new Topic("fresh", 1, true, 0, OptionalLong.empty(), List.of()),
+                        new Topic("scratch", 1, false, 0, OptionalLong.empty(), List.of()),
+                        new Topic(
+                                "__consumer_offsets", 1, true, 0, OptionalLong.empty(), List.of()));
+
+        assertThat(RestoreText.plan(response(Phase.PLANNED, topics), false).lines())
+                .contains("the backup has no records of: fresh, scratch");
+    }
+
+    @Test
     void theLastOutputSaysHowToResetTheGroupsOfEmptyTopics() {
         assertThat(lastOutput(List.of(WHOLE, EMPTY)))
                 .contains("restored empty: scratch\n", "auto.offset.reset=latest")

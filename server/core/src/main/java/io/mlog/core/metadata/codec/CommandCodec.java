@@ -95,6 +95,7 @@ public final class CommandCodec {
     private static final int RESTORE = 30;
     private static final int END_BACKLOGS = 31;
     private static final int SET_STORE_IDENTITY = 40;
+    private static final int BACK_UP_ALL_TOPICS = 57;
 
     private static final int PUT = 0;
     private static final int RESET = 1;
@@ -245,6 +246,7 @@ public final class CommandCodec {
                 out.putByte(UNPIN_PARTITIONS);
                 out.putList(c.partitions(), out::putPartition);
             }
+            case MetadataCommand.BackUpAllTopics _ -> out.putByte(BACK_UP_ALL_TOPICS);
             case MetadataCommand.EndBacklogs c -> {
                 out.putByte(END_BACKLOGS);
                 RemoteFields.putBacklogs(c.backlogs(), out);
@@ -361,6 +363,7 @@ public final class CommandCodec {
                     case SET_STORE_IDENTITY ->
                             new MetadataCommand.SetStoreIdentity(
                                     RemoteFields.takeIdentity(in), RemoteFields.takeIdentity(in));
+                    case BACK_UP_ALL_TOPICS -> new MetadataCommand.BackUpAllTopics();
                     case END_BACKLOGS ->
                             new MetadataCommand.EndBacklogs(RemoteFields.takeBacklogs(in));
                     case COMMIT_REMOTE -> RemoteFields.takeCommit(in);

@@ -173,7 +173,7 @@ public final class ImageCodec {
                         out.putText(group);
                         SafeguardFields.put(offsets, out);
                     });
-            SafeguardFields.put(image.defaults(), out);
+            SafeguardFields.put(image.defaults(), image.level(), out);
         }
         if (image.level() >= MetadataLevel.LINKS) {
             LinkFields.put(image.links(), out);
@@ -225,7 +225,7 @@ public final class ImageCodec {
                                 () -> SafeguardFields.takeMissedOffsets(in))
                         : Map.of();
         ClusterDefaults defaults =
-                safeguards ? SafeguardFields.takeDefaults(in) : ClusterDefaults.NONE;
+                safeguards ? SafeguardFields.takeDefaults(in, level) : ClusterDefaults.NONE;
         LinksImage links =
                 level >= MetadataLevel.LINKS ? LinkFields.takeImage(in) : LinksImage.EMPTY;
         KeptImage kept =

@@ -322,6 +322,12 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {}
 
     /**
+     * Backs up every present and future topic that does not opt out. From {@link MetadataLevel} 13
+     * on.
+     */
+    record BackUpAllTopics() implements MetadataCommand {}
+
+    /**
      * Removes these backlogs of uploads, unless a later one has replaced them. From {@link
      * MetadataLevel} 11 on.
      *

@@ -24,8 +24,10 @@ import java.util.Set;
 public record ClusterDefaults(
         boolean sinceBootstrap,
         Map<Integer, Map<String, String>> declared,
-        Map<String, String> agreed) {
-    public static final ClusterDefaults NONE = new ClusterDefaults(false, Map.of(), Map.of());
+        Map<String, String> agreed,
+        TopicBackups backups) {
+    public static final ClusterDefaults NONE =
+            new ClusterDefaults(false, Map.of(), Map.of(), TopicBackups.UNAVAILABLE);
 
     public static final String REPLICATION_FACTOR = "default-replication-factor";
     public static final String DELETE_TOPIC_ENABLE = "delete-topic-enable";
@@ -85,6 +87,10 @@ public record ClusterDefaults(
                         && topic.equals(InternalTopics.CONSUMER_OFFSETS));
     }
 
+    public ClusterDefaults withBackups(TopicBackups other) {
+        return new ClusterDefaults(sinceBootstrap, declared, agreed, other);
+    }
+
     public Map<String, String> declaredBy(int brokerId) {
         return declared.getOrDefault(brokerId, Map.of());
     }
@@ -95,11 +101,11 @@ public record ClusterDefaults(
         if (level >= MetadataLevel.CLUSTER_DEFAULTS) {
             values.putAll(configs.getOrDefault(ConfigOwner.ALL_BROKERS, Map.of()));
         }
-        return new InEffect(values);
+        return new InEffect(values, backups);
     }
 
     /** The values by setting. Brokers check them, and the rules skip an invalid one. */
-    public record InEffect(Map<String, String> values) {
+    public record InEffect(Map<String, String> values, TopicBackups backups) {
         /** The replication factor of a new topic, if there are enough brokers. */
         public int replicationFactor() {
             String value = values.get(REPLICATION_FACTOR);
@@ -126,7 +132,7 @@ public record ClusterDefaults(
 
         /** See {@link TopicImage#inherited}. */
         public Map<String, String> inheritedBy(String topic) {
-            if (values.isEmpty()) {
+            if (values.isEmpty() && backups == TopicBackups.UNAVAILABLE) {
                 return Map.of();
             }
             Map<String, String> inherited = new HashMap<>();
@@ -134,6 +140,11 @@ public record ClusterDefaults(
                 of(config)
                         .filter(_ -> isInherited(topic, config))
                         .ifPresent(value -> inherited.put(config, value));
+            }
+            if (backups != TopicBackups.UNAVAILABLE && !InternalTopics.contains(topic)) {
+                inherited.put(
+                        TopicConfigs.REMOTE_BACKUP_ENABLE,
+                        Boolean.toString(backups == TopicBackups.BY_DEFAULT));
             }
             return Map.copyOf(inherited);
         }

@@ -90,7 +90,8 @@ public final class ImageReplay {
                         new ClusterDefaults(
                                 metadataVersion >= MetadataLevel.CLUSTER_DEFAULTS,
                                 Map.of(),
-                                Map.of());
+                                Map.of(),
+                                TopicBackups.UNAVAILABLE);
             }
             case LevelRaised raised -> metadataVersion = raised.level();
             case BrokerRegistered registered -> {

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * <tr><td>11</td><td>safeguards against operator mistakes; cluster defaults; a min ISR above the
  * replication factor; cluster links</td></tr>
  * <tr><td>12</td><td>deletions can be undone; protected topics; two fences on Kafka; groups and roles; links with OAuth</td></tr>
- * <tr><td>13</td><td>safe defaults for replication, backups and share groups</td></tr>
+ * <tr><td>13</td><td>automatic replication factors; backups of topics without tiering</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -106,6 +106,9 @@ public final class MetadataLevel {
 
     /** From this level on the metadata records who chose a partition's replication factor. */
     public static final int AUTOMATIC_REPLICAS = 13;
+
+    /** From this level on a topic can be backed up without being tiered ({@link TopicBackups}). */
+    public static final int TOPIC_BACKUPS = 13;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

@@ -193,6 +193,12 @@ final class TopicConfigTable {
                             "true or false",
                             "Has no effect: segments grow as records are appended."),
                     since5(
+                            TopicConfigs.REMOTE_BACKUP_ENABLE,
+                            new Values.Flag(),
+                            "",
+                            "true or false",
+                            "Whether a topic without tiering is backed up to the remote store; false deletes its backup. Default: true in a cluster that backs up all topics, unless the topic sets remote.storage.enable=false."),
+                    since5(
                             TopicConfigs.REMOTE_COPY_LAG_BYTES,
                             new Values.Int64(-1, MOST),
                             "-1",
@@ -221,7 +227,7 @@ final class TopicConfigTable {
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            "Whether committed records are uploaded to the remote store. Has no effect unless the brokers have the setting remote-store."),
+                            "Whether the topic is tiered, so that the remote store can have the only copy of its older records. An explicit false also opts out of the backup. Has no effect unless the brokers have the setting remote-store."),
                     new TopicConfig(
                                     TopicConfigs.RETENTION_BYTES,
                                     new Values.Int64(Long.MIN_VALUE, MOST),

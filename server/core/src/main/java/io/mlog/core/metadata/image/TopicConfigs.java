@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * The table of topic configuration: every name, default, range and meaning. Names and values are
- * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code flush}
- * and {@code schema.validation} are ours.
+ * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code flush},
+ * {@code remote.backup.enable} and {@code schema.validation} are ours.
  */
 public final class TopicConfigs {
     /** Age at which records may be deleted. */
@@ -94,6 +94,9 @@ public final class TopicConfigs {
     /** Whether committed records are uploaded to the remote store. */
     public static final String REMOTE_STORAGE_ENABLE = "remote.storage.enable";
 
+    /** Whether a topic without tiering is backed up; see {@link TopicBackups}. */
+    public static final String REMOTE_BACKUP_ENABLE = "remote.backup.enable";
+
     /** Age at which uploaded segments leave the local disk. */
     public static final String LOCAL_RETENTION_MS = "local.retention.ms";
 
@@ -166,14 +169,15 @@ public final class TopicConfigs {
     }
 
     /**
-     * Earlier releases stored {@code schema.validation} and {@code deletion.protection} with any
-     * value, and their commands must replay with the same result. So a broker checks those values
-     * before it submits a command.
+     * Earlier releases stored {@code schema.validation}, {@code deletion.protection} and {@code
+     * remote.backup.enable} with any value, and their commands must replay with the same result. So
+     * a broker checks those values before it submits a command.
      */
     private static boolean isForeign(String name, int level) {
         return level >= MetadataLevel.ALL_CONFIGS
                 && (!BY_NAME.containsKey(name)
                         || name.equals(SCHEMA_VALIDATION)
+                        || name.equals(REMOTE_BACKUP_ENABLE)
                         || name.equals(DELETION_PROTECTION));
     }
 
@@ -213,9 +217,11 @@ public final class TopicConfigs {
             return new ResolvedConfig(config, brokers, ResolvedConfig.Source.BROKER);
         }
         String value =
-                name.equals(MIN_INSYNC_REPLICAS)
-                        ? Integer.toString(defaultMinIsr(replicationFactor))
-                        : config.defaultValue();
+                switch (name) {
+                    case MIN_INSYNC_REPLICAS -> Integer.toString(defaultMinIsr(replicationFactor));
+                    case REMOTE_BACKUP_ENABLE -> "false"; // The value without a remote store.
+                    default -> config.defaultValue();
+                };
         return new ResolvedConfig(config, value, ResolvedConfig.Source.DEFAULT);
     }
 

@@ -44,6 +44,7 @@ public record TopicSettings(
      * How the topic uses the remote store. Kafka's values for "as another config" are resolved, and
      * -1 means no limit.
      *
+     * @param backupOnly whether the topic is backed up without being tiered
      * @param localRetentionMs age at which uploaded segments leave the local disk
      * @param localRetentionBytes local size above which they do
      * @param lagMs age at which a delayed upload starts; 0 if uploads are not delayed
@@ -51,6 +52,7 @@ public record TopicSettings(
      */
     public record Remote(
             boolean enabled,
+            boolean backupOnly,
             boolean copyDisabled,
             long localRetentionMs,
             long localRetentionBytes,
@@ -135,7 +137,8 @@ public record TopicSettings(
                             .value());
         }
         boolean ownFlush = topic.configs().containsKey(TopicConfigs.FLUSH);
-        return new Parsing(values, ownFlush).settings(TopicConfigs.isProtected(topic));
+        return new Parsing(values, ownFlush)
+                .settings(TopicConfigs.isProtected(topic), TopicBackups.isBackupOnly(topic));
     }
 
     /**
@@ -144,7 +147,7 @@ public record TopicSettings(
      * @param ownFlush whether the topic itself sets {@code flush}
      */
     private record Parsing(Map<String, String> values, boolean ownFlush) {
-        TopicSettings settings(boolean deletionProtection) {
+        TopicSettings settings(boolean deletionProtection, boolean backupOnly) {
             Set<String> policy = TopicConfig.items(text(TopicConfigs.CLEANUP_POLICY));
             return new TopicSettings(
                     number(TopicConfigs.RETENTION_MS),
@@ -177,11 +180,11 @@ public record TopicSettings(
                     Math.toIntExact(number(TopicConfigs.MIN_INSYNC_REPLICAS)),
                     flush(),
                     validation(),
-                    remote(),
+                    remote(backupOnly),
                     deletionProtection);
         }
 
-        private Remote remote() {
+        private Remote remote(boolean backupOnly) {
             long localMs =
                     resolved(
                             TopicConfigs.LOCAL_RETENTION_MS, -2, number(TopicConfigs.RETENTION_MS));
@@ -192,6 +195,7 @@ public record TopicSettings(
                             number(TopicConfigs.RETENTION_BYTES));
             return new Remote(
                     text(TopicConfigs.REMOTE_STORAGE_ENABLE).equals("true"),
+                    backupOnly,
                     text(TopicConfigs.REMOTE_LOG_COPY_DISABLE).equals("true"),
                     localMs,
                     localBytes,
