@@ -137,7 +137,7 @@ public record TrustedTime(long trustedMs, long datingMs, List<Step> steps) {
             ahead.add(step);
         }
         if (ahead.size() >= MAX_STEPS) {
-            boolean replacedAtStart = ahead.removeLast().atStart;
+            boolean replacedAtStart = ahead.remove(ahead.size() - 1).atStart;
             fresh = new Step(offsetMs, fresh.dueMs, fresh.atStart && replacedAtStart);
         }
         ahead.add(fresh);

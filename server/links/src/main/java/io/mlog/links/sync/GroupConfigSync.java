@@ -318,7 +318,7 @@ public final class GroupConfigSync implements LinkTask {
             valid.add(change);
             rejection(link, group, valid)
                     .ifPresent(reason -> {
-                        valid.removeLast();
+                        valid.remove(change);
                         warnings.add(
                                 "the config %s of group '%s' is not copied: %s"
                                         .formatted(change.name(), group, reason));
