@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
  * against other brokers.
  */
 final class DirectoryLock {
-    /** The entries that releases up to 0.4.0 created with permissions for other users. */
+    /** The entries that a broker creates. A directory with any other entry counts as shared. */
     private static final Pattern OWN_ENTRY =
             Pattern.compile(
                     "(.+-\\d+|identity|boot-epoch|clean-stop|logs-synced|recovery-point"
                             + "|high-watermarks|cleaner-offsets|deferred-logs|raft|secrets"
-                            + "|remote-cache|journal|all-kafka-variables|lost-records)"
+                            + "|remote-cache|journal|all-kafka-variables|lost-records"
+                            + "|trusted-time|rejoin|abandoned\\.\\d+|(moved|copied)-from-tmp)"
                             + "(\\.[a-z].*)?|.+\\.unknown\\.\\d+");
 
     private DirectoryLock() {}
