@@ -34,7 +34,7 @@ abstract class GrowthMistakes {
             TestBroker first = cluster.node(1);
             first.start("--bootstrap");
             assertThat(register(admin, "cities", "string")).startsWith("{\"id\":1,");
-            admin.createTopic("single");
+            admin.createTopic("single", 1, 1, Map.of());
             Workload workload = new Workload(first.address());
             workload.write("single", 0, 10);
             cluster.startAgain(List.of(2, 3));
