@@ -77,6 +77,8 @@ public record Rejoin(String abandonedCluster, HostPort peer) {
             DirectoryMetadata.Identity identity = metadata.identity(random, true);
             if (identity.clusterId().equals(rejoin.abandonedCluster) && !identity.hasJournal()) {
                 setAside(store, root);
+                // Writes empty recovery points, which the start would otherwise report as lost.
+                new Checkpoints(store, root).read(true);
                 metadata.newIdentity(random);
             }
             return Optional.of(rejoin);

@@ -69,6 +69,7 @@ final class RejoinTest {
                 assertThat(joining.directoryId()).isNotEqualTo(second.directoryId());
                 assertThat(joining.holdsPartitions()).isFalse();
                 assertThat(store.exists(Disk.ROOT.resolve("raft"))).isFalse();
+                assertThat(store.exists(Disk.ROOT.resolve(Checkpoints.RECOVERY_POINTS))).isTrue();
                 SetAsideLogs logs = new SetAsideLogs(joining);
                 List<Path> files = logs.files().values().stream().flatMap(List::stream).toList();
                 assertThat(logs.ranges(files)).singleElement().matches(it -> it.endOffset() == 1);
