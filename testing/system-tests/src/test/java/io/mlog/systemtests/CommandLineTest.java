@@ -193,7 +193,7 @@ class CommandLineTest {
                 .isEqualTo(
                         "{\"topic\":\"t\",\"partitions\":2,\"configs\":{\"retention.ms\":\"1000000\"}}\n");
         assertThat(json("producer connect --topic t"))
-                .startsWith("{\"sent\":0,\"acknowledged\":0,\"acks\":\"leader\",\"ms\":");
+                .startsWith("{\"sent\":0,\"acknowledged\":0,\"acks\":\"all\",\"ms\":");
         assertThat(json("topic elect --topic t --partition 0"))
                 .startsWith("{\"topic\":\"t\",\"partition\":0,\"leaderNodeId\":");
         assertThat(json("topic reassign --topic t --partition 0 --replicas 1"))

@@ -269,7 +269,7 @@ class RemoteReadersTest {
     }
 
     @Test
-    void httpWorkerThatDoesNotWaitGetsTheFirstRecord() throws Exception {
+    void httpWorkerThatDoesNotWaitGetsTheFirstCommittedRecord() throws Exception {
         assertThat(
                         sameText(topic -> {
                             URI receive =
@@ -289,7 +289,7 @@ class RemoteReadersTest {
                                 return JsonRpc.text(body, "key");
                             }
                         }))
-                .isEqualTo("aborted-0");
+                .isEqualTo("kept-20");
     }
 
     @Test
