@@ -141,8 +141,11 @@ simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the
 	  -Dsimulation.seeds=$(or $(SEEDS),$(if $(SEED),1,100000)) $(if $(SEED),-Dsimulation.seed=$(SEED)) $(if $(EVENTS),-Dsimulation.events=$(EVENTS)) \
 	  -Dtest.jvm='-Xmx1g -XX:+UseParallelGC' -Dtest.timeoutSeconds=0
 
-chaos: build ## inject faults into three brokers under load; DURATION=2m RECORDS=200000 [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
-	@scripts/run-tests --only testing/system-tests test -Dtest=ChaosTest -Dmlog.scale=1 -Dsurefire.failIfNoSpecifiedTests=false \
+CHAOS_ := ChaosTest,UserChaosTest
+CHAOS_load := ChaosTest
+CHAOS_user := UserChaosTest
+chaos: build ## inject faults under load, and then during a user's operations; DURATION=2m [ONLY=load|user] RECORDS=200000 [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
+	@scripts/run-tests --only testing/system-tests test -Dtest=$(or $(CHAOS_$(ONLY)),$(error ONLY is load or user)) -Dmlog.scale=1 -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) -Dmlog.seed=$(or $(SEED),$$(date +%s)) \
 	  $(if $(RECORDS),-Dmlog.chaos.records=$(RECORDS)) $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 

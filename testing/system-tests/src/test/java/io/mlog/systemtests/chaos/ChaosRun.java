@@ -92,8 +92,10 @@ final class ChaosRun {
 
     private void injectAndRecover(Step step) throws Exception {
         counts.merge(step.fault().getClass().getSimpleName(), 1, Integer::sum);
+        jobs.forEach(job -> job.before(step.fault()));
         carryOut(step);
         cluster.network().heal();
+        jobs.forEach(job -> job.after(step.fault()));
         TimeUnit.MILLISECONDS.sleep(step.calm().toMillis());
         Duration took = stage.awaitProgressWithJob();
         longestRecovery = took.compareTo(longestRecovery) > 0 ? took : longestRecovery;
@@ -153,7 +155,15 @@ final class ChaosRun {
             case Fault.StoreOutage() -> disks.hideStore(step, store);
             case Fault.RenewCertificates() -> secrets.renewCertificates(step);
             case Fault.ReplaceKey(Target killed) -> secrets.replaceKey(step, stage.resolve(killed));
+            case Fault.LongStop(boolean killed) -> userFaults().stopForDays(step, killed);
+            case Fault.LoseDirectory(Target target) -> userFaults().loseDirectory(step, target);
+            case Fault.LoseKeptSegment(boolean first) -> userFaults().loseKeptSegment(step, first);
         }
+    }
+
+    private UserFaults userFaults() {
+        Job user = jobs.stream().filter(UserJob.class::isInstance).findFirst().orElseThrow();
+        return new UserFaults(stage, (UserJob) user);
     }
 
     /** What was done, for the end of a run. */

@@ -75,16 +75,14 @@ class ChaosTest {
     @Tag("scaled")
     @Timeout(value = 48, unit = TimeUnit.HOURS)
     void nothingIsLostDoubledOrTakenBack() throws Exception {
-        Duration duration =
-                duration(System.getProperty("mlog.chaos.duration", DURATION.toSeconds() + "s"));
+        Duration duration = ChaosOptions.duration(DURATION);
         long seed = Scale.seed(1);
-        Path folder = Checkout.root().resolve("testing/system-tests/target/chaos/" + seed);
-        delete(folder);
+        Path folder = ChaosOptions.emptyDirectory(Long.toString(seed));
         System.out.printf("chaos: seed %d, %s, for %s%n", seed, PACE, duration);
         List<Violation> growth;
         try (FaultyCluster cluster = FaultyCluster.onDisks(folder, 3);
                 FaultyCluster standby = FaultyCluster.in(folder.resolve("standby"), 1)) {
-            Clusters clusters = new Clusters(folder, cluster, standby);
+            Clusters clusters = new Clusters(folder, List.of(cluster, standby));
             clusters.start(!System.getProperty("mlog.chaos.secure", "").isEmpty());
             try (ObservedTopic topic =
                     ObservedTopic.create(cluster.processes(), TOPIC, PARTITIONS)) {
@@ -98,7 +96,7 @@ class ChaosTest {
             clusters.stopAndVerify(finalLimit(duration));
         }
         assertThat(growth).as("seed %d, evidence in %s", seed, folder).isEmpty();
-        delete(folder);
+        Folders.delete(folder);
     }
 
     /** The final checks read all data, so their time limit grows with the duration. */
@@ -153,7 +151,7 @@ class ChaosTest {
     /** Injects the faults, and returns any growth in the brokers' use of resources. */
     private static List<Violation> play(
             long seed, Clusters clusters, ChaosRun run, Duration duration) throws Exception {
-        Predicate<Fault> possible = possible(clusters.main());
+        Predicate<Fault> possible = ChaosOptions.possible(clusters.main(), CI_FAULTS).and(fault -> !fault.needsUser());
         Schedule schedule = new Schedule(seed, PACE, possible);
         BooleanSupplier unfinished = () -> run.isBefore(duration) || run.hasUnfinishedJobs();
         ResourceWatch standby =
@@ -180,58 +178,5 @@ class ChaosTest {
         }
         System.out.println("chaos: this run does not check for growth; " + standby.sample());
         return List.of();
-    }
-
-    /** With {@code -Dmlog.chaos.faults=FullDisk,HangingDisk} only those are. */
-    private static Predicate<Fault> possible(FaultyCluster cluster) throws IOException {
-        Optional<String> whyNot = FaultyDisk.whyNot();
-        whyNot.ifPresent(
-                reason -> System.out.println("chaos: no disk hangs in this run, since " + reason));
-        boolean stepsClock = ClockFaults.isPossible();
-        if (!stepsClock) {
-            System.out.println("chaos: no clock is stepped in this run, since gcc is missing");
-        }
-        String byDefault = Launch.CI_SCALE ? String.join(",", CI_FAULTS) : "";
-        Set<String> wanted = wanted(System.getProperty("mlog.chaos.faults", byDefault));
-        return fault ->
-                wanted.contains(fault.getClass().getSimpleName())
-                        && switch (fault) {
-                            case Fault.HangingDisk _ -> whyNot.isEmpty();
-                            case Fault.ClockStep _ -> stepsClock;
-                            case Fault.RenewCertificates _, Fault.ReplaceKey _ ->
-                                    cluster.secureFiles().isPresent();
-                            case Fault _ -> true;
-                        };
-    }
-
-    private static Set<String> wanted(String names) {
-        Set<String> all =
-                Stream.of(Fault.class.getPermittedSubclasses())
-                        .map(Class::getSimpleName)
-                        .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> wanted = names.isEmpty() ? all : Set.of(names.split(","));
-        if (!all.containsAll(wanted)) {
-            throw new IllegalArgumentException("faults are " + all + ", not " + names);
-        }
-        return wanted;
-    }
-
-    /** A number with {@code s}, {@code m} or {@code h} behind it. */
-    static Duration duration(String text) {
-        long number = Long.parseLong(text.substring(0, text.length() - 1));
-        return switch (text.charAt(text.length() - 1)) {
-            case 's' -> Duration.ofSeconds(number);
-            case 'm' -> Duration.ofMinutes(number);
-            case 'h' -> Duration.ofHours(number);
-            default ->
-                    throw new IllegalArgumentException(
-                            "a duration is a number and s, m or h, such as 90s, not " + text);
-        };
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            Folders.delete(folder);
-        }
     }
 }

@@ -1,7 +1,9 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.ClockLibrary;
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,15 +30,38 @@ record ClockFaults(Stage stage, Clusters clusters) {
         return Tools.isThere("gcc");
     }
 
-    /** Configures the brokers before their first start. */
-    static void prepare(Clusters clusters) throws Exception {
-        for (int node : clusters.main().nodes()) {
-            clusters.main().node(node).flag("--retention-ms", Long.toString(RETENTION.toMillis()));
+    /** Gives a wrong clock something to delete in every topic. Call it before the first start. */
+    static void limitRetention(FaultyCluster cluster) {
+        for (int node : cluster.nodes()) {
+            cluster.node(node).flag("--retention-ms", Long.toString(RETENTION.toMillis()));
         }
+    }
+
+    /** Sets the clocks of all brokers ahead, from their next start on. */
+    static void advance(Clusters clusters, Duration total) throws Exception {
+        String library = library(clusters);
+        for (int node : clusters.main().nodes()) {
+            clusters.main()
+                    .node(node)
+                    .environment("LD_PRELOAD", library)
+                    .environment("CLOCK_OFFSET_SECONDS", Long.toString(total.toSeconds()));
+        }
+    }
+
+    /** Compiles it only once, because running brokers have mapped the file. */
+    private static String library(Clusters clusters) throws Exception {
+        Path directory = clusters.folder().resolve("clock");
+        return Files.exists(directory)
+                ? Folders.files(directory).getFirst().toString()
+                : ClockLibrary.compileInto(Files.createDirectory(directory));
+    }
+
+    /** Configures the broker whose clock steps, before its first start. */
+    static void prepare(Clusters clusters) throws Exception {
         if (isPossible()) {
             clusters.main()
                     .node(NODE)
-                    .environment("LD_PRELOAD", ClockLibrary.compileInto(clusters.folder()))
+                    .environment("LD_PRELOAD", library(clusters))
                     .environment("FAST_CLOCK", switchFile(clusters).toString());
         }
     }

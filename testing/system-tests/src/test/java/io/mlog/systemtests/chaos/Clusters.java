@@ -17,18 +17,21 @@ import java.util.stream.Stream;
  * The brokers of a run.
  *
  * @param folder contains their data, logs and remote stores
- * @param main the three brokers that get the faults
- * @param standby a single broker at the other end of the links, which is never restarted
+ * @param all the {@link #main} cluster, and in a run with links the {@link #standby}
  */
-record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
+record Clusters(Path folder, List<FaultyCluster> all) {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
+    /** Starts both clusters, with the short intervals that the load needs. */
     void start(boolean secure) throws Exception {
+        FaultyCluster main = main();
+        FaultyCluster standby = standby();
         main.logTo(folder);
         for (int node : main.nodes()) {
             main.node(node).flag("--election-wait-ms", "3000").flag("--balance-settle-ms", "1000");
             Tiering.configure(main.node(node), store());
         }
+        ClockFaults.limitRetention(main);
         ClockFaults.prepare(this);
         standby.logTo(folder.resolve("standby"));
         standby.node(1).flag("--remote-storage-default=true");
@@ -41,8 +44,14 @@ record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
         standby.start();
     }
 
-    List<FaultyCluster> both() {
-        return List.of(main, standby);
+    /** The brokers that get the faults. */
+    FaultyCluster main() {
+        return all.getFirst();
+    }
+
+    /** A single broker at the other end of the links, which is never restarted. */
+    FaultyCluster standby() {
+        return all.get(1);
     }
 
     /** The remote store of the main cluster. */
@@ -53,7 +62,7 @@ record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
     /** Counts the lines with this text that the main cluster has logged, also before restarts. */
     long logged(String text) {
         long count = 0;
-        for (int node : main.nodes()) {
+        for (int node : main().nodes()) {
             try (Stream<String> lines = Files.lines(folder.resolve("node-" + node + ".log"))) {
                 count += lines.filter(line -> line.contains(text)).count();
             } catch (IOException e) {
@@ -79,7 +88,7 @@ record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
 
     /** Stops every broker, and requires that {@code mlog verify} accepts its data directory. */
     void stopAndVerify(Duration limit) throws Exception {
-        for (FaultyCluster cluster : both()) {
+        for (FaultyCluster cluster : all()) {
             for (int node : cluster.nodes()) {
                 cluster.stop(node);
                 Path data = cluster.node(node).dataDir();
@@ -93,8 +102,8 @@ record Clusters(Path folder, FaultyCluster main, FaultyCluster standby) {
 
     /** Saves what is lost when the brokers end: their findings and thread dumps. */
     void saveEvidence(Throwable failure) {
-        for (FaultyCluster cluster : both()) {
-            Path into = cluster == main ? folder : folder.resolve("standby");
+        for (FaultyCluster cluster : all()) {
+            Path into = cluster == main() ? folder : folder.resolve("standby");
             try {
                 for (int node : cluster.nodes()) {
                     if (cluster.node(node).process().isAlive()) {

@@ -100,6 +100,51 @@ sealed interface Fault {
     /** Another cluster key, in three rounds of restarts; one node ends by {@code kill -9}. */
     record ReplaceKey(Target killed) implements Fault {}
 
+    /** All brokers stop, and start again when their clocks show three days more. */
+    record LongStop(boolean killed) implements Fault {}
+
+    /** A stopped broker loses the directory of one of the user's partitions. */
+    record LoseDirectory(Target target) implements Fault {}
+
+    /** The former leader loses a segment of a deleted topic, which the user then undeletes. */
+    record LoseKeptSegment(boolean first) implements Fault {}
+
+    /** Whether the fault needs the jobs of {@link ChaosTest}, or its secure cluster. */
+    default boolean needsLoad() {
+        return switch (this) {
+            case KillCoordinators _, Undelete _, Unbalance _, RenewCertificates _, ReplaceKey _ ->
+                    true;
+            default -> false;
+        };
+    }
+
+    /** Whether the fault needs the {@link UserJob}. */
+    default boolean needsUser() {
+        return switch (this) {
+            case LongStop _, LoseDirectory _, LoseKeptSegment _ -> true;
+            default -> false;
+        };
+    }
+
+    /** Whether a single broker can have this fault, and recover from it. */
+    default boolean suitsOneBroker() {
+        return switch (this) {
+            case Kill _,
+                    KillAll _,
+                    Restart _,
+                    Pause _,
+                    Delay _,
+                    Reset _,
+                    FullDisk _,
+                    HangingDisk _,
+                    StoreOutage _,
+                    LongStop _,
+                    LoseDirectory _ ->
+                    true;
+            default -> false;
+        };
+    }
+
     /** Whether the process of node 3 certainly survives this fault. */
     default boolean sparesNode3() {
         Set<Target> others = Set.of(Target.NODE_1, Target.NODE_2);
@@ -116,6 +161,8 @@ sealed interface Fault {
                     RollingRestart _,
                     DeleteRecords _,
                     SwappedDisks _,
+                    LongStop _,
+                    LoseDirectory _,
                     ReplaceKey _ ->
                     false;
             case Pause _,
@@ -131,6 +178,7 @@ sealed interface Fault {
                     HangingDisk _,
                     CorruptBatch _,
                     Unbalance _,
+                    LoseKeptSegment _,
                     StoreOutage _,
                     RenewCertificates _ ->
                     true;

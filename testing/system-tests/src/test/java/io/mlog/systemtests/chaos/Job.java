@@ -6,6 +6,12 @@ import java.util.List;
 
 /** An application that runs during the faults, and whose results are checked afterwards. */
 interface Job extends AutoCloseable {
+    /** Is called before each fault. */
+    default void before(Fault fault) {}
+
+    /** Is called when every broker runs again after a fault. */
+    default void after(Fault fault) {}
+
     /** Waits after each fault until the job has completed new work. One broker may be down. */
     default void awaitProgress(Duration limit) {}
 

@@ -43,7 +43,10 @@ final class Schedule {
                     s -> new Fault.ReplaceKey(s.target()),
                     s -> new Fault.CorruptBatch(s.target()),
                     s -> new Fault.ClockStep(),
-                    s -> new Fault.Undelete(s.target()));
+                    s -> new Fault.Undelete(s.target()),
+                    s -> new Fault.LongStop(s.random.nextBoolean()),
+                    s -> new Fault.LoseDirectory(s.target()),
+                    s -> new Fault.LoseKeptSegment(s.random.nextBoolean()));
 
     private static final List<Target> TARGETS = List.of(Target.values());
 

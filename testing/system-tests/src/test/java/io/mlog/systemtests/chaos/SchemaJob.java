@@ -168,7 +168,7 @@ final class SchemaJob implements Job {
         repeater.close();
         producer.flush();
         requireNoFailure();
-        for (FaultyCluster cluster : clusters.both()) {
+        for (FaultyCluster cluster : clusters.all()) {
             try (RegistryClient client = registry(cluster)) {
                 for (int node : cluster.nodes()) {
                     requireAllVersions(client, cluster.node(node), limit);

@@ -92,8 +92,8 @@ final class Stage {
     int resolve(Target target) {
         return switch (target) {
             case NODE_1 -> 1;
-            case NODE_2 -> 2;
-            case NODE_3 -> 3;
+            case NODE_2 -> Math.min(2, cluster.nodes().size());
+            case NODE_3 -> Math.min(3, cluster.nodes().size());
             case PARTITION_LEADER ->
                     whoever(
                             "leads " + topic.name(),

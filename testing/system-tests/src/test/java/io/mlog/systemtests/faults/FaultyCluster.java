@@ -39,22 +39,27 @@ public final class FaultyCluster implements AutoCloseable {
     /** Bytes that nobody writes take no room. */
     private static final long DISK_BYTES = 16L << 30;
 
-    private final int count;
     private final List<NodeDisk> disks;
     private final ClusterProcesses processes;
     private final FaultyNetwork network;
     private Optional<Logins> logins = Optional.empty();
 
     private FaultyCluster(List<NodeDisk> disks, ClusterProcesses processes) {
-        this.count = processes.size();
         this.disks = disks;
         this.processes = processes;
-        this.network = new FaultyNetwork(count, new SocketOwners(this::pids));
-        for (int node = 1; node <= count; node++) {
-            BrokerProcess broker = processes.node(node);
-            door(node, Port.GOSSIP, broker.gossipPort());
-            door(node, Port.RAFT, broker.raftPort());
-            door(node, Port.CLIENT, broker.rpcPort());
+        this.network = 
+                new FaultyNetwork(
+                        Math.max(disks.size(), processes.size()), new SocketOwners(this::pids));
+        nodes().forEach(this::connect);
+    }
+
+    private void connect(int node) {
+        BrokerProcess broker = node(node);
+        door(node, Port.GOSSIP, broker.gossipPort());
+        door(node, Port.RAFT, broker.raftPort());
+        door(node, Port.CLIENT, broker.rpcPort());
+        if (!disks.isEmpty() && disk(node) instanceof SmallFolder) {
+            broker.disk(SmallFolder.KIND);
         }
     }
 
@@ -68,20 +73,21 @@ public final class FaultyCluster implements AutoCloseable {
      * machine can have them.
      */
     public static FaultyCluster onDisks(Path folder, int count) throws Exception {
+        return onDisks(folder, count, count);
+    }
+
+    /** The same, with further disks, so that the cluster can {@link #grow} to the largest size. */
+    public static FaultyCluster onDisks(Path folder, int count, int largest) throws Exception {
         boolean mounted = FaultyDisk.whyNot().isEmpty();
         List<NodeDisk> disks = new ArrayList<>();
         try {
-            for (int node = 1; node <= count; node++) {
+            for (int node = 1; node <= largest; node++) {
                 disks.add(
                         mounted
                                 ? FaultyDisk.mount(folder.resolve("disk" + node), DISK_BYTES)
                                 : new SmallFolder(folder.resolve("node" + node)));
             }
-            FaultyCluster cluster = of(disks.stream().map(NodeDisk::dataDir).toList(), disks);
-            if (!mounted) {
-                cluster.nodes().forEach(node -> cluster.node(node).disk(SmallFolder.KIND));
-            }
-            return cluster;
+            return of(disks.stream().limit(count).map(NodeDisk::dataDir).toList(), disks);
         } catch (Exception | AssertionError e) {
             closeAll(disks);
             throw e;
@@ -114,7 +120,7 @@ public final class FaultyCluster implements AutoCloseable {
 
     /** The numbers of all nodes, from 1. */
     public List<Integer> nodes() {
-        return nodes(count).boxed().toList();
+        return processes.nodes();
     }
 
     private static IntStream nodes(int count) {
@@ -129,7 +135,7 @@ public final class FaultyCluster implements AutoCloseable {
     /** Before the start: the cluster key, TLS, logins and ACLs, with their files in this folder. */
     public void secure(Path folder) throws Exception {
         String hosts =
-                nodes(count).mapToObj(FaultyCluster::knownHost).collect(Collectors.joining(","));
+                nodes().stream().map(FaultyCluster::knownHost).collect(Collectors.joining(","));
         logins = Optional.of(Logins.securing(folder, processes, "--names", hosts));
     }
 
@@ -160,6 +166,15 @@ public final class FaultyCluster implements AutoCloseable {
         if (logins.isPresent()) {
             logins.get().admit();
         }
+    }
+
+    /** Adds a broker for each unused disk, and returns their numbers. Starts none. */
+    public List<Integer> grow() throws IOException {
+        int former = processes.size();
+        processes.extend(disks.stream().skip(former).map(NodeDisk::dataDir).toList());
+        List<Integer> added = nodes().subList(former, processes.size());
+        added.forEach(this::connect);
+        return added;
     }
 
     /** Kills a node as {@code kill -9} does. */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A topic with three replicas that is written and read while things go wrong, everything that was
+ * A topic with up to three replicas that is written and read while things go wrong, everything that was
  * told is kept, and judged in the end. Any number of these on one cluster. One thread.
  */
 public final class ObservedTopic implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class ObservedTopic implements AutoCloseable {
                 JsonRpc.call(
                         cluster.node(1).rpcPort(),
                         "{\"id\":1,\"type\":\"CreateTopic\",\"topic\":\"%s\",\"replicaCount\":%d,\"partitions\":%d}"
-                                .formatted(name, REPLICAS, partitions));
+                                .formatted(name, Math.min(REPLICAS, cluster.size()), partitions));
         if (!answer.contains("CreateTopicResponse")) {
             throw new AssertionError("topic " + name + " was not created: " + answer);
         }

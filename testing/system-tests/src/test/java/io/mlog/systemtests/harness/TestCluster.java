@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -19,8 +20,10 @@ import java.util.stream.IntStream;
  * a broker.
  */
 public sealed class TestCluster implements AutoCloseable permits ClusterProcesses {
-    private final List<TestBroker> brokers = new ArrayList<>();
+    private final List<TestBroker> brokers = new CopyOnWriteArrayList<>();
     private final IntPredicate isProcess;
+    private final IntFunction<String> host;
+    private final IntFunction<String> rack;
 
     /** What is done with each of several brokers. */
     private interface Step {
@@ -58,16 +61,26 @@ public sealed class TestCluster implements AutoCloseable permits ClusterProcesse
             IntFunction<String> rack)
             throws IOException {
         this.isProcess = isProcess;
+        this.host = host;
+        this.rack = rack;
+        extend(dataDirs);
+    }
+
+    /** Adds brokers, and makes all brokers peers from their next start on. Starts none. */
+    public final void extend(List<Path> dataDirs) throws IOException {
+        int former = size();
         for (Path dataDir : dataDirs) {
             add(dataDir);
         }
         for (int node : nodes()) {
-            TestBroker broker =
-                    node(node).flag("--node-id", "node-" + node, "--rack", rack.apply(node));
-            broker.flag("--advertise-addr", host.apply(node));
-            broker.flag("--advertise-client-addr", host.apply(node) + ":" + broker.rpcPort());
+            TestBroker broker = node(node);
+            if (node > former) {
+                broker.flag("--node-id", "node-" + node, "--rack", rack.apply(node));
+                broker.flag("--advertise-addr", host.apply(node));
+                broker.flag("--advertise-client-addr", host.apply(node) + ":" + broker.rpcPort());
+            }
             for (int other : nodes()) {
-                if (other != node) {
+                if (other != node && Math.max(node, other) > former) {
                     broker.flag("--peer", host.apply(other) + ":" + node(other).gossipPort());
                 }
             }

@@ -117,7 +117,7 @@ class MakeFromScratchTest {
     @Timeout(2_500)
     void chaosRunsForAsLongAsItIsToldAndSaysItsSeed() throws Exception {
         assertThat(make("chaos", "DURATION=5s", "SEED=7").out())
-                .contains("chaos: seed 7, THOROUGH, for PT5S", " in 1 class: 0 failed");
+                .contains("chaos: seed 7, THOROUGH, for PT5S", " in 2 classes: 0 failed");
     }
 
     @Test

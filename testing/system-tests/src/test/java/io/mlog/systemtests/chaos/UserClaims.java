@@ -1,0 +1,67 @@
+package io.mlog.systemtests.chaos;
+
+import io.mlog.model.FindingCause;
+import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListDeletedTopics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Compares what {@code mlog why} and {@code mlog topic deleted} report with what the user has done.
+ * No fault may be in progress. A report may lag, so a wrong one is requested again.
+ */
+record UserClaims(UserState state) {
+    void check() {
+        state.retry(
+                "true reports",
+                () -> {
+                    var listed = state.mlog.deletedTopics().list(Optional.empty()).entries();
+                    List<String> wrong = new ArrayList<>();
+                    state.deleted.forEach(topic -> checkDeleted(topic, listed, wrong));
+                    for (UserTopic topic : state.live) {
+                        if (listed.stream().anyMatch(entry -> entry.topicId().equals(topic.id))) {
+                            wrong.add(topic + " exists, but is listed as deleted");
+                        }
+                    }
+                    state.mlog.inspect().survey().findings().stream()
+                            .filter(finding -> !isTrue(finding, listed))
+                            .forEach(finding -> wrong.add("mlog why reports " + finding));
+                    if (!wrong.isEmpty()) {
+                        throw new IllegalStateException(wrong.toString());
+                    }
+                    return true;
+                });
+    }
+
+    private void checkDeleted(
+            UserTopic topic, List<ListDeletedTopics.Entry> listed, List<String> wrong) {
+        Predicate<ListDeletedTopics.Entry> describesIt =
+                entry ->
+                        entry.topicId().equals(topic.id)
+                                && entry.topic().equals(topic.name)
+                                && entry.partitions() == topic.ledgers.size()
+                                && (entry.localBytes() + entry.remoteBytes() > 0
+                                        || !topic.hasRequiredRecords()
+                                        || state.hadDiskFault(topic.keptSince));
+        if (listed.stream().noneMatch(describesIt)) {
+            wrong.add("%s was deleted, but the list is %s".formatted(topic, listed));
+        }
+        if (!state.hadDiskFault(topic.keptSince)
+                && state.mlog.inspect().findings(topic.name).stream()
+                        .noneMatch(each -> each.cause().equals(FindingCause.DATA_KEPT.name()))) {
+            wrong.add("mlog why does not mention the deletion of " + topic);
+        }
+    }
+
+    /** With all brokers healthy, no finding may name a problem or a loss of the user's records. */
+    private static boolean isTrue(Finding finding, List<ListDeletedTopics.Entry> listed) {
+        return switch (FindingCause.valueOf(finding.cause())) {
+            case DATA_KEPT ->
+                    listed.stream().anyMatch(entry -> finding.sentence().contains(entry.topic()));
+            case RECORDS_LOST, OFFSET_BEYOND_END, BROKER_AWAY, OFFLINE_REPLICAS -> false;
+            default -> !finding.level().equals(Finding.PROBLEM);
+        };
+    }
+}

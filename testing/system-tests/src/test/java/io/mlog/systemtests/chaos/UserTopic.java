@@ -1,0 +1,85 @@
+package io.mlog.systemtests.chaos;
+
+import io.mlog.model.TopicId;
+import io.mlog.systemtests.chaos.Ledger.Removal;
+import io.mlog.systemtests.chaos.Ledger.Sent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** What the user knows about one of their topics. Not thread-safe. */
+final class UserTopic {
+    final List<Ledger> ledgers = new ArrayList<>();
+    String name;
+    TopicId id;
+    long retentionMs = -1;
+    long retentionBytes = -1;
+
+    /** Whether the topic had no retention limit before its present one. */
+    boolean shortened;
+
+    /** The share group that reads it. */
+    Optional<String> queue = Optional.empty();
+
+    /** The value of {@link UserState#diskFaults} when the cluster began to keep its data. */
+    long keptSince;
+
+    UserTopic(String name, TopicId id, int partitions) {
+        this.name = name;
+        this.id = id;
+        growTo(partitions);
+    }
+
+    void growTo(int partitions) {
+        while (ledgers.size() < partitions) {
+            Ledger ledger = new Ledger();
+            ledger.compacted = isCompacted();
+            ledgers.add(ledger);
+        }
+    }
+
+    List<TopicPartition> partitions() {
+        return IntStream.range(0, ledgers.size())
+                .mapToObj(number -> new TopicPartition(name, number))
+                .toList();
+    }
+
+    Stream<Sent> records() {
+        return ledgers.stream().flatMap(ledger -> ledger.all().stream());
+    }
+
+    boolean hasRequiredRecords() {
+        return ledgers.stream().anyMatch(ledger -> !ledger.required().isEmpty());
+    }
+
+    boolean isCompacted() {
+        return ledgers.stream().anyMatch(ledger -> ledger.compacted);
+    }
+
+    boolean isLimited() {
+        return retentionMs >= 0 || retentionBytes >= 0;
+    }
+
+    /** Notes what retention may have removed up to now. */
+    void expire(long nowMs) {
+        long beforeMs = retentionMs < 0 ? Long.MIN_VALUE : nowMs - retentionMs;
+        Removal how = shortened ? Removal.KEPT : Removal.POSSIBLE;
+        ledgers.forEach(ledger -> ledger.expire(beforeMs, retentionBytes, how));
+    }
+
+    /** The cluster no longer has to keep what the shortened retention has removed. */
+    void endKeeping() {
+        shortened = false;
+        records()
+                .filter(sent -> sent.removal == Removal.KEPT)
+                .forEach(sent -> sent.remove(Removal.POSSIBLE));
+    }
+
+    @Override
+    public String toString() {
+        return "%s (%s)".formatted(name, id);
+    }
+}
