@@ -115,7 +115,9 @@ public final class FencingRecordService implements RecordService {
         if (rejection.isEmpty()) {
             records.produce(command, callback);
         } else {
-            callback.accept(errorResults(partitions(command), rejection.get()));
+            List<TopicPartition> partitions = partitions(command);
+            records.rejected(partitions);
+            callback.accept(errorResults(partitions, rejection.get()));
         }
     }
 

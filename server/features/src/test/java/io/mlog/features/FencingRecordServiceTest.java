@@ -70,6 +70,13 @@ class FencingRecordServiceTest {
     }
 
     @Test
+    void thePartitionsLearnThatBatchesWereRejected() {
+        records.fence(Cause.METADATA, LINES::equals, "nobody is there");
+        produce(Acks.ALL);
+        assertThat(behind.rejected).containsExactly(ORDERS, LINES);
+    }
+
+    @Test
     void itWritesAgainOnceItHasRejoined() {
         records.fence(Cause.METADATA, _ -> true, "nobody is there");
         records.unfence(Cause.METADATA);
@@ -119,6 +126,12 @@ class FencingRecordServiceTest {
     /** Answers a request to write when the test does. */
     private static final class StandingRecords implements RecordService {
         private final List<Consumer<List<PartitionProduced>>> waiting = new ArrayList<>();
+        private final List<TopicPartition> rejected = new ArrayList<>();
+
+        @Override
+        public void rejected(List<TopicPartition> partitions) {
+            rejected.addAll(partitions);
+        }
 
         @Override
         public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {

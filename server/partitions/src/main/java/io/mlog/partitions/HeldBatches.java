@@ -96,7 +96,9 @@ final class HeldBatches {
             case FIRST -> work(line, first(line), 0);
             case BEHIND -> {}
             case NO_ROOM ->
-                    write.done.accept(
+                    reject(
+                            line,
+                            write,
                             again(
                                     mostBytes
                                             + " bytes of records are waiting for their transaction coordinators"));
@@ -109,7 +111,9 @@ final class HeldBatches {
             if (!(outcome instanceof AppendOutcome.Unconfirmed(TransactionGuards.Guard guard))) {
                 write.done.accept(outcome);
             } else if (asked == MOST_QUESTIONS) {
-                write.done.accept(
+                reject(
+                        line,
+                        write,
                         again(
                                 "transaction markers of producer "
                                         + line.producerId
@@ -134,17 +138,24 @@ final class HeldBatches {
     }
 
     private void refuse(Line line, Write first, Throwable why) {
-        AppendOutcome refusal =
+        AppendOutcome.Refused refusal =
                 why instanceof MlogException told
                         ? new AppendOutcome.Refused(told.code(), told.reason())
                         : new AppendOutcome.Refused(ErrorCode.UNKNOWN_SERVER_ERROR, why.toString());
         for (Write write = first; write != null; write = next(line)) {
-            write.done.accept(refusal);
+            reject(line, write, refusal);
         }
     }
 
+    private static void reject(Line line, Write write, AppendOutcome.Refused rejection) {
+        if (rejection.error().retriable()) {
+            line.writer.missed(write.batch);
+        }
+        write.done.accept(rejection);
+    }
+
     /** With the error after which every client sends the batch again. */
-    private static AppendOutcome again(String why) {
+    private static AppendOutcome.Refused again(String why) {
         return new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, why + "; retry");
     }
 

@@ -324,9 +324,13 @@ final class LeaderReplica implements Role {
 
     /** Appends records with acks=all, unless the ISR is smaller than the min ISR. */
     AppendOutcome appendForAll(ByteBuffer batches, Origin origin, String principal, long now) {
-        return leadership.enoughReplicas()
-                ? append(batches, origin, principal, now, replica.mayBuffer())
-                : new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, tooFewReplicas());
+        if (leadership.enoughReplicas()) {
+            return append(batches, origin, principal, now, replica.mayBuffer());
+        }
+        if (origin.hasSequences()) {
+            admission.missed(batches, batches.position(), now);
+        }
+        return new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, tooFewReplicas());
     }
 
     private AppendOutcome append(
@@ -348,7 +352,15 @@ final class LeaderReplica implements Role {
             stamp = replica.context().deletionClock().stampMs(now);
             BatchStamp.logAppendTime(batches, at, stamp);
         }
-        long baseOffset = replica.log().append(batches, leadership.leaderEpoch(), now, mayBuffer);
+        long baseOffset;
+        try {
+            baseOffset = replica.log().append(batches, leadership.leaderEpoch(), now, mayBuffer);
+        } catch (MlogException failure) {
+            if (failure.code().retriable() && origin.hasSequences()) {
+                admission.missed(batches, at, now);
+            }
+            throw failure;
+        }
         long endOffset = replica.log().logEndOffset();
         if (idempotent) {
             admission.appended(batches, at, origin, now);

@@ -159,7 +159,22 @@ public final class LocalRecords implements RecordService {
                 validate(command, part, index, operation, partition, workMemory, authorizer);
             }
         } catch (MlogException rejection) {
+            if (found != null
+                    && (rejection.code().retriable() || WorkMemory.isBusy(rejection))
+                    && part.batches().remaining() >= BatchHeader.SIZE) {
+                found.writer().missed(part.batches());
+            }
             reject(rejection, part.partition(), index, operation);
+        }
+    }
+
+    @Override
+    public void rejected(List<TopicPartition> names) {
+        for (TopicPartition name : names) {
+            Partition partition = partitions.find(name);
+            if (partition != null) {
+                partition.writer().rejected();
+            }
         }
     }
 

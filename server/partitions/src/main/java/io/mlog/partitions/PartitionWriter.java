@@ -179,12 +179,19 @@ public final class PartitionWriter implements CoordinatorLog {
     }
 
     /** See {@link ProducerAdmission#missed}. */
-    void missed(ByteBuffer header) {
+    void missed(ByteBuffer batch) {
         replica.locked(() -> {
             if (replica.role() instanceof LeaderReplica leader) {
-                leader.admission().missed(header, replica.nowMs());
+                leader.admission().missed(batch, batch.position(), replica.nowMs());
             }
         });
+    }
+
+    /** See {@link ProducerAdmission#rejected}. Takes no lock. */
+    void rejected() {
+        if (replica.role() instanceof LeaderReplica leader) {
+            leader.admission().rejected();
+        }
     }
 
     // ---- for transactions

@@ -17,17 +17,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates the batches with a producer ID that a leader receives, and owns the transaction guards
  * of that leadership. Duplicates are detected first and an old producer epoch is rejected next,
- * because clients treat the other errors as final. Guarded by the partition's lock.
+ * because clients treat the other errors as final. Guarded by the partition's lock, except for
+ * {@link #rejected}.
  */
 final class ProducerAdmission {
+    private static final long NO_REJECTION = -1;
+
     private final ReplicaState replica;
     private final ProducerStates producers;
     private final TransactionGuards guards = new TransactionGuards();
     private final LateStarts lateStarts = new LateStarts();
 
+    /** The log end offset at which this leadership began. */
+    private final long startOffset;
+
+    /** The log end offset at the latest retriable rejection of any producer's batch. */
+    private volatile long rejectionOffset = NO_REJECTION;
+
     ProducerAdmission(ReplicaState replica) {
         this.replica = replica;
         this.producers = replica.producers();
+        this.startOffset = replica.log().logEndOffset();
         producers.account().holdsStarts(0);
     }
 
@@ -62,7 +72,7 @@ final class ProducerAdmission {
                 return outcome(duplicate);
             }
         }
-        missed(batch.slice(at, BatchHeader.SIZE), nowMs);
+        missed(batch, at, nowMs);
         return new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, readOnly);
     }
 
@@ -78,7 +88,7 @@ final class ProducerAdmission {
             return checkOffsets(producerId, epoch);
         }
         if (replica.repair().mayCompleteProducerState()) {
-            missed(batch.slice(at, BatchHeader.SIZE), nowMs);
+            missed(batch, at, nowMs);
             return new AppendOutcome.Refused(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "%s cannot detect duplicates until its corrupt batches are repaired; retry"
@@ -92,6 +102,7 @@ final class ProducerAdmission {
         if (undeletion != null) {
             sequenceOutcome = undeletion.review(replica, lateStarts, batch, at, sequenceOutcome);
         }
+        sequenceOutcome = reviewGap(producerId, epoch, sequence, sequenceOutcome);
         AppendOutcome known =
                 outcome(SharedProducerIds.review(replica, batch, at, sequenceOutcome));
         if (known instanceof AppendOutcome.Refused rejection
@@ -110,6 +121,30 @@ final class ProducerAdmission {
         return BatchHeader.transactional(batch, at)
                 ? checkInTransaction(producerId, epoch, sequence, principal, origin, nowMs)
                 : checkOutsideTransaction(producerId, epoch, sequence, principal, nowMs);
+    }
+
+    /**
+     * Makes the error for a gap retriable if the missing batch may have been rejected: before this
+     * leadership, or by this leader while the producer had its latest batches in flight. One offset
+     * for all producers suffices, because a wrong guess only delays the final error.
+     */
+    private SequenceOutcome reviewGap(
+            long producerId, short epoch, int sequence, SequenceOutcome judged) {
+        if (!(judged instanceof SequenceOutcome.Refuse gap)
+                || gap.error() != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+            return judged;
+        }
+        boolean mayBeRetried =
+                producers.batchesFrom(producerId, startOffset) == 0
+                        || (rejectionOffset != NO_REJECTION
+                                && producers.batchesFrom(producerId, rejectionOffset)
+                                        < ProducerStates.MAX_IN_FLIGHT);
+        if (!mayBeRetried) {
+            return gap;
+        }
+        SequenceOutcome reviewed = lateStarts.checkGap(producerId, epoch, sequence, gap);
+        limitStarts();
+        return reviewed;
     }
 
     /**
@@ -147,13 +182,20 @@ final class ProducerAdmission {
                         ? null
                         : checkMemory(producerId, epoch, sequence, principal, nowMs);
         if (outOfMemory != null) {
+            lateStarts.forget(producerId);
             return outOfMemory;
         }
         if (!guard.isConfirmed()) {
             return new AppendOutcome.Unconfirmed(guard);
         }
         int first = origin == Origin.PRODUCER ? guard.lowestSequence() : 0;
-        return outcome(producers.checkFirst(producerId, epoch, sequence, first, nowMs));
+        SequenceOutcome start = producers.checkFirst(producerId, epoch, sequence, first, nowMs);
+        if (start instanceof SequenceOutcome.Accept && !producers.knows(producerId, nowMs)) {
+            // The guard has not seen a batch that went to another broker.
+            start = lateStarts.check(producerId, epoch, sequence);
+            limitStarts();
+        }
+        return outcome(reviewGap(producerId, epoch, sequence, start));
     }
 
     private @Nullable AppendOutcome checkOutsideTransaction(
@@ -173,7 +215,7 @@ final class ProducerAdmission {
             long producerId, short epoch, int sequence, String principal, long nowMs) {
         AppendOutcome rejection = checkMemory(producerId, epoch, sequence, principal, nowMs);
         if (rejection == null) {
-            rejection = outcome(lateStarts.check(producerId, sequence));
+            rejection = outcome(lateStarts.check(producerId, epoch, sequence));
         } else {
             lateStarts.forget(producerId);
         }
@@ -199,25 +241,29 @@ final class ProducerAdmission {
     }
 
     /**
-     * Records that a batch was rejected before the sequence check, and that its producer will retry
-     * it. If the producer is unknown, its sequence numbers do not yet keep a later batch from
-     * overtaking the rejected one.
+     * Records that a batch got a retriable error for another reason than its sequence. The later
+     * batches of its producer must neither overtake it nor get a final error.
      */
-    void missed(ByteBuffer header, long nowMs) {
-        long producerId = BatchHeader.producerId(header, 0);
-        if (producerId == BatchHeader.NO_PRODUCER_ID || producers.knows(producerId, nowMs)) {
+    void missed(ByteBuffer batch, int at, long nowMs) {
+        long producerId = BatchHeader.producerId(batch, at);
+        if (producerId == BatchHeader.NO_PRODUCER_ID) {
             return;
         }
-        if (BatchHeader.transactional(header, 0)) {
+        rejected();
+        lateStarts.forget(producerId);
+        if (BatchHeader.transactional(batch, at) && !producers.knows(producerId, nowMs)) {
             guards.of(
                     producerId,
-                    BatchHeader.producerEpoch(header, 0),
-                    BatchHeader.baseSequence(header, 0),
+                    BatchHeader.producerEpoch(batch, at),
+                    BatchHeader.baseSequence(batch, at),
                     producers.coordinatorEpoch(producerId));
-        } else {
-            lateStarts.forget(producerId);
         }
         limitStarts();
+    }
+
+    /** As {@link #missed}, for a batch of any producer. Any thread; needs no lock. */
+    void rejected() {
+        rejectionOffset = replica.log().logEndOffset();
     }
 
     /** Keeps the transaction guards and the {@link LateStarts} within their memory limit. */
@@ -231,6 +277,10 @@ final class ProducerAdmission {
     /** Updates the producer state and the guards after a validated batch was appended. */
     void appended(ByteBuffer batch, int at, Origin origin, long nowMs) {
         ReplayedProducers.add(producers, batch, at, nowMs, Arrival.LIVE);
+        if (lateStarts.size() > 0) {
+            lateStarts.forget(BatchHeader.producerId(batch, at));
+            limitStarts();
+        }
         if (BatchHeader.control(batch, at)) {
             guards.marked(marker(batch, at, origin));
             limitStarts();

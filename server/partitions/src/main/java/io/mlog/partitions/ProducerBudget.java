@@ -62,7 +62,7 @@ public final class ProducerBudget {
     private static final int LEAST_BYTES = 1024;
 
     /** A guard or a late start, with its entry in a linked hash map. */
-    private static final int START_BYTES = 104;
+    private static final int START_BYTES = 112;
 
     private static final int LEAST_STARTS = 4;
 

@@ -66,7 +66,10 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
         SequenceOutcome start =
                 renamed
                         ? new SequenceOutcome.Accept()
-                        : lateStarts.check(producerId, BatchHeader.baseSequence(batch, at));
+                        : lateStarts.check(
+                                producerId,
+                                BatchHeader.producerEpoch(batch, at),
+                                BatchHeader.baseSequence(batch, at));
         if (start instanceof SequenceOutcome.Accept) {
             producers.forget(producerId);
         }

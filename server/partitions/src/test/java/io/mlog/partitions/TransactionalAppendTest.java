@@ -82,7 +82,7 @@ final class TransactionalAppendTest {
         old.send(leader, "second");
         agree();
 
-        assertThat(leader.answer().error()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(leader.answer().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         old.sequence = 40;
         old.write(leader, "first").write(leader, "second");
     }
@@ -92,6 +92,11 @@ final class TransactionalAppendTest {
         modern.sequence = 1;
         modern.send(leader, "second");
         agree();
+        for (int retry = 0; retry < 3; retry++) {
+            assertThat(leader.answer().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+            modern.sequence = 1;
+            modern.send(leader, "second");
+        }
 
         assertThat(leader.answer().error()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }

@@ -4,21 +4,56 @@ import io.mlog.model.ErrorCode;
 import java.util.LinkedHashMap;
 
 /**
- * Tells two producers apart that a leader does not know and that do not begin at sequence 0: one
- * that was forgotten, and one whose first batch was refused, or went to the leader before, while
- * the second was on its way. To take that second batch would put it out of order and keep the first
- * out for good. So both are sent back once, since a client repeats from its oldest batch on.
+ * Judges a batch that may have overtaken a rejected batch of the same producer. A client retries
+ * from its oldest batch, so such a batch gets a retriable error until the client's retries show
+ * that no older batch will come. There are two cases:
+ *
+ * <ul>
+ *   <li>An unknown producer does not start at sequence 0. The leader may have forgotten the
+ *       producer. Otherwise, accepting the batch would keep the older batches out permanently.
+ *   <li>A batch leaves a gap in the sequences. The producer may have abandoned the missing batch.
+ *       Otherwise, OUT_OF_ORDER_SEQUENCE_NUMBER would make librdkafka fail, or renumber batches
+ *       that are already stored.
+ * </ul>
  *
  * <p>Lasts for one leadership. Owned by the partition's lock.
  */
 public final class LateStarts {
-    /** Beyond it the producer that was sent back longest ago is sent back once more. */
+    /** Beyond this number the least recent producer is forgotten, which only costs it retries. */
     private static final int MOST = 1000;
+
+    /** More than one, because the leader does not see every rejection of the missing batch. */
+    private static final int RETRIES_BEFORE_GAP = 3;
 
     private final LinkedHashMap<Long, Round> lastSentBack = new LinkedHashMap<>();
 
-    /** The sequences of the first and the last rejected batch since the producer last went back. */
-    private record Round(int first, int last) {}
+    /**
+     * The sequences of the first and the last rejected batch since the producer last went back.
+     * Sequences of different epochs cannot be compared: a client renumbers its batches for each.
+     *
+     * @param retries how often in a row the producer has gone back at least to its first batch
+     */
+    private record Round(short epoch, int first, int last, int retries) {
+        Round next(int sequence) {
+            if (!follows(sequence, first)) {
+                return new Round(epoch, sequence, sequence, retries + 1);
+            }
+            // A retry that starts within the last round may have lost its oldest batch on the way.
+            return follows(sequence, last)
+                    ? new Round(epoch, first, sequence, retries)
+                    : new Round(epoch, sequence, sequence, 0);
+        }
+
+        boolean isOldest(int sequence, int minRetries) {
+            return sequence == first && retries >= minRetries;
+        }
+
+        /** Sequences wrap from 2^31-1 to 0. */
+        private static boolean follows(int sequence, int earlier) {
+            int distance = (sequence - earlier) & Integer.MAX_VALUE;
+            return distance > 0 && distance <= Integer.MAX_VALUE / 2;
+        }
+    }
 
     public int size() {
         return lastSentBack.size();
@@ -31,25 +66,47 @@ public final class LateStarts {
         }
     }
 
-    /** A batch was rejected for another reason, so the next batch may not be the oldest. */
+    /**
+     * A batch was appended, or rejected for another reason, so the next batch may not be the
+     * oldest.
+     */
     public void forget(long producerId) {
         lastSentBack.remove(producerId);
     }
 
     /** Judges the batch of an unknown producer. */
-    public SequenceOutcome check(long producerId, int sequence) {
-        Round before = lastSentBack.remove(producerId);
-        if (sequence == 0 || (before != null && sequence <= before.first)) {
+    public SequenceOutcome check(long producerId, short epoch, int sequence) {
+        if (sequence == 0 || record(producerId, epoch, sequence).isOldest(sequence, 1)) {
+            forget(producerId);
             return SequenceOutcome.Accept.INSTANCE;
         }
-        // A retry that starts within the last round may have lost its oldest batch on the way.
-        int first = before != null && sequence > before.last ? before.first : sequence;
-        lastSentBack.put(producerId, new Round(first, sequence));
-        keep(MOST);
-        // The error after which every client repeats, knowing that nothing was written.
-        return new SequenceOutcome.Refuse(
-                ErrorCode.NOT_ENOUGH_REPLICAS,
-                "producer %d is unknown to this partition and starts at sequence %d: retry, starting with the oldest batch"
+        return retry(
+                "producer %d is unknown to this partition and starts at sequence %d"
                         .formatted(producerId, sequence));
+    }
+
+    /** Judges a batch for which {@code gap} is the final error. */
+    public SequenceOutcome checkGap(
+            long producerId, short epoch, int sequence, SequenceOutcome.Refuse gap) {
+        return record(producerId, epoch, sequence).isOldest(sequence, RETRIES_BEFORE_GAP)
+                ? gap
+                : retry(gap.message());
+    }
+
+    private Round record(long producerId, short epoch, int sequence) {
+        Round before = lastSentBack.remove(producerId);
+        Round round =
+                before == null || before.epoch != epoch
+                        ? new Round(epoch, sequence, sequence, 0)
+                        : before.next(sequence);
+        lastSentBack.put(producerId, round);
+        keep(MOST);
+        return round;
+    }
+
+    /** After NOT_ENOUGH_REPLICAS every client retries, and knows that nothing was written. */
+    private static SequenceOutcome retry(String reason) {
+        return new SequenceOutcome.Refuse(
+                ErrorCode.NOT_ENOUGH_REPLICAS, reason + ": retry, starting with the oldest batch");
     }
 }

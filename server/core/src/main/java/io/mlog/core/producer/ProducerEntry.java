@@ -86,11 +86,17 @@ final class ProducerEntry {
      * Base offset of the youngest batch that begins below {@code offset}, -1 when there is none.
      */
     long lastBelow(long offset) {
-        int i = batches - 1;
-        while (i >= 0 && baseOffsets[i] >= offset) {
-            i--;
-        }
+        int i = batches - 1 - batchesFrom(offset);
         return i < 0 ? -1 : baseOffsets[i];
+    }
+
+    /** The number of remembered batches that begin at or after {@code offset}. */
+    int batchesFrom(long offset) {
+        int count = 0;
+        while (count < batches && baseOffsets[batches - 1 - count] >= offset) {
+            count++;
+        }
+        return count;
     }
 
     /** Whether all these sequences were written in this epoch, before the remembered batches. */

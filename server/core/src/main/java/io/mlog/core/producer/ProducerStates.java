@@ -36,6 +36,9 @@ public final class ProducerStates {
      */
     public static final long RETRY_WINDOW_MS = 5 * 60_000;
 
+    /** The most batches that a client has in flight for one partition. */
+    public static final int MAX_IN_FLIGHT = ProducerEntry.REMEMBERED;
+
     /** Beyond this number, a partition keeps only producers that are within the retry window. */
     public static final int MOST_IDLE = 10_000;
 
@@ -148,6 +151,12 @@ public final class ProducerStates {
      */
     public long offsetAbove(long producerId, int baseSequence, int count) {
         return Objects.requireNonNull(producers.find(producerId)).offsetAbove(baseSequence, count);
+    }
+
+    /** How many of the producer's last {@link #MAX_IN_FLIGHT} batches begin at or after offset. */
+    public int batchesFrom(long producerId, long offset) {
+        ProducerEntry entry = producers.find(producerId);
+        return entry == null ? 0 : entry.batchesFrom(offset);
     }
 
     /** Whether the producer's next sequence is known. */

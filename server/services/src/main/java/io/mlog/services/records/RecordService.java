@@ -27,6 +27,12 @@ public interface RecordService {
     void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done);
 
     /**
+     * Reports that a produce request for these partitions got a retriable error without reaching
+     * this service, so that later batches of its producer may arrive first. Does not block.
+     */
+    default void rejected(List<TopicPartition> partitions) {}
+
+    /**
      * Reads, waits as long as the command allows, and answers with one result for every partition,
      * in the order of the command or of its {@linkplain FetchCommand#visit visit}. {@code done}
      * runs at most once (not at all when cancelled), on this thread or another (which must not be

@@ -124,6 +124,9 @@ class TieredReplicasTest {
                     assertThat(JsonRpc.number(produce(topic, 1), "offset"))
                             .as("the offset of a duplicate")
                             .hasValue(1);
+                    for (int retry = 0; retry < 3; retry++) {
+                        assertThat(produce(topic, 3)).contains("but the expected sequence is 2");
+                    }
                     assertThat(produce(topic, 3)).contains("OUT_OF_ORDER_SEQUENCE");
                 }
             }
