@@ -3,6 +3,7 @@ package io.mlog.client;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicName;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
@@ -14,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 
 /**
  * Sends records in batches and returns the partition and offset of each. Thread-safe.
@@ -49,7 +50,6 @@ public final class ProducerClient implements AutoCloseable {
     private final ProducerIds ids;
     private final BufferedBytes buffered;
     private final Map<String, TopicPartitioner> topics = new ConcurrentHashMap<>();
-    private final int firstSticky = RandomGenerator.getDefault().nextInt();
     private volatile boolean closed;
 
     /** Uses {@code caller}, and closes it at the end. */
@@ -87,13 +87,7 @@ public final class ProducerClient implements AutoCloseable {
      *     producer is closed (NOT_READY)
      */
     public CompletableFuture<Acknowledged> send(String topic, NewRecord record) {
-        TopicPartitioner partitioner = partitioner(topic);
-        PartitionSender sender = partitioner.choose(record);
-        RecordBuffer.Added added = add(sender, record);
-        if (added.full() && record.key() == null) {
-            partitioner.moveOn();
-        }
-        return added.acknowledgement();
+        return add(partitioner(topic).choose(record), record).acknowledgement();
     }
 
     /**
@@ -205,9 +199,17 @@ public final class ProducerClient implements AutoCloseable {
         DescribeTopic.Response description = describeOrCreate(topic);
         TopicPartitioner partitioner =
                 topics.computeIfAbsent(
-                        topic, name -> new TopicPartitioner(name, this::newSender, firstSticky));
+                        topic, name -> new TopicPartitioner(name, this::newSender, newSticky()));
         partitioner.partitions(description.partitions().size(), caller.clock().getAsLong());
         return partitioner;
+    }
+
+    /** Starts at a random partition, so that the records of short-lived producers also spread. */
+    private StickyPartitioner newSticky() {
+        return new StickyPartitioner(
+                ThreadLocalRandom.current().nextInt(),
+                Math.min(StickyPartitioner.TURN_BYTES, config.maxBatchBytes()),
+                config.maxBatchRecords());
     }
 
     private DescribeTopic.Response describeOrCreate(String topic) {

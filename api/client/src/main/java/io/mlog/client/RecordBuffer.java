@@ -35,9 +35,8 @@ final class RecordBuffer {
      *
      * @param wake whether the event loop must check the buffer: the first record of a batch, or a
      *     full batch
-     * @param full whether the batch took its last record
      */
-    record Added(CompletableFuture<Acknowledged> acknowledgement, boolean wake, boolean full) {}
+    record Added(CompletableFuture<Acknowledged> acknowledgement, boolean wake) {}
 
     /** Adds a record; empty when the buffer is closed. */
     synchronized Optional<Added> add(NewRecord record, int sizeBytes, long reservedBytes) {
@@ -62,7 +61,7 @@ final class RecordBuffer {
                 batch.count() >= config.maxBatchRecords()
                         || batch.bytes() >= config.maxBatchBytes();
         lastIsOpen = !full;
-        return Optional.of(new Added(acknowledgement, first || full, full));
+        return Optional.of(new Added(acknowledgement, first || full));
     }
 
     /** Takes the next batch that may be sent, and seals it. */

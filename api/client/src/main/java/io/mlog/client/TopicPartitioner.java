@@ -1,31 +1,32 @@
 package io.mlog.client;
 
 import io.mlog.model.KeyHash;
+import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
  * A topic's partitions as a producer sees them, and the choice among them: by the key's hash as
- * Kafka's clients choose, or, without a key, one partition until its batch is full and then the
- * next. Any thread.
+ * Kafka's clients choose, or, without a key, in turns. Any thread.
  */
 final class TopicPartitioner {
     private final String topic;
     private final Function<TopicPartition, PartitionSender> newSender;
-    private final AtomicInteger sticky;
+    private final StickyPartitioner sticky;
     private volatile List<PartitionSender> known = List.of();
     private volatile long knownAtNanos;
 
     TopicPartitioner(
-            String topic, Function<TopicPartition, PartitionSender> newSender, int firstSticky) {
+            String topic,
+            Function<TopicPartition, PartitionSender> newSender,
+            StickyPartitioner sticky) {
         this.topic = topic;
         this.newSender = newSender;
-        this.sticky = new AtomicInteger(firstSticky);
+        this.sticky = sticky;
     }
 
     String topic() {
@@ -55,12 +56,7 @@ final class TopicPartitioner {
         List<PartitionSender> all = known;
         Bytes key = record.key();
         return key == null
-                ? all.get(Math.floorMod(sticky.get(), all.size()))
+                ? all.get(sticky.choose(1, record.sizeBytes(), all.size()))
                 : all.get(KeyHash.partition(key.toByteArray(), all.size()));
-    }
-
-    /** The batch of records without keys is full: the next one goes to the next partition. */
-    void moveOn() {
-        sticky.incrementAndGet();
     }
 }

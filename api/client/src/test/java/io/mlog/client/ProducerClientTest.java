@@ -4,6 +4,7 @@ import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.mlog.client.FakeBroker.Verdict;
 import io.mlog.fixtures.ManualClock;
@@ -20,6 +21,7 @@ import io.mlog.protocol.ProduceBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerClientTest {
@@ -357,6 +360,22 @@ class ProducerClientTest {
                                         .partition())
                         .isEqualTo(KeyHash.partition(key.getBytes(UTF_8), 7));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,3,20000", "200,3,3000", "201,16,5000", "1000,7,1000", "200000,4,8"})
+    void recordsWithoutKeysSpreadEvenly(int valueBytes, int partitions, int records) {
+        logs.topic("spread", partitions);
+        try (ProducerClient producer = producer(config -> config)) {
+            producer.send(
+                            "spread",
+                            Collections.nCopies(records, NewRecord.of("x".repeat(valueBytes))))
+                    .join();
+        }
+        for (int i = 0; i < partitions; i++) {
+            assertThat(logs.values(new TopicPartition("spread", i)).size())
+                    .isCloseTo(records / partitions, withinPercentage(30));
         }
     }
 

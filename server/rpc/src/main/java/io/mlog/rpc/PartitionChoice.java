@@ -1,38 +1,39 @@
 package io.mlog.rpc;
 
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.KeyHash;
+import io.mlog.model.StickyPartitioner;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
+import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Chooses the partition for records whose producer has not chosen one: by the key's hash, like
  * Kafka's clients; without a key one partition for a while, then the next. Any thread.
  */
 public final class PartitionChoice {
-    /** Number of records for one partition before the next one is chosen. */
+    /** The most records for one partition before the next one is chosen. */
     public static final int STICKY_RECORDS = 256;
 
-    private final AtomicInteger keylessRecords = new AtomicInteger();
+    private final StickyPartitioner.ByTopic keyless = new StickyPartitioner.ByTopic(STICKY_RECORDS);
 
     /**
      * The partition of a batch.
      *
      * @param wanted partition in the request
-     * @param first the batch's first record, whose key decides
-     * @param records how many the batch has
-     * @param partitions how many the topic has, 1 or more
+     * @param records the batch; the key of its first record decides
      */
-    int choose(OptionalInt wanted, NewRecord first, int records, int partitions) {
+    int choose(OptionalInt wanted, List<NewRecord> records, TopicImage topic) {
         if (wanted.isPresent()) {
             return wanted.getAsInt();
         }
-        Bytes key = first.key();
+        int partitions = topic.partitions().size();
+        Bytes key = records.getFirst().key();
         if (key != null) {
             return KeyHash.partition(key.toByteArray(), partitions);
         }
-        int before = keylessRecords.getAndAdd(records);
-        return Integer.remainderUnsigned(before / STICKY_RECORDS, partitions);
+        long bytes = records.stream().mapToLong(NewRecord::sizeBytes).sum();
+        return keyless.of(topic.id()).choose(records.size(), bytes, partitions);
     }
 }

@@ -110,12 +110,7 @@ final class ProduceHandler {
         }
         TopicPartition partition =
                 new TopicPartition(
-                        order.topic,
-                        choice.choose(
-                                order.partition,
-                                order.records.getFirst(),
-                                order.records.size(),
-                                partitions));
+                        order.topic, choice.choose(order.partition, order.records, topic));
         long nowMs = clock.millis();
         ByteBuffer batch = batches.batch(order.records, order.codec, order.stamp, nowMs);
         long timestampMs = order.records.getFirst().timestampMs().orElse(nowMs);

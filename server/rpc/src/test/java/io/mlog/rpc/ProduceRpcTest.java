@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ProduceRpcTest {
@@ -192,6 +193,26 @@ class ProduceRpcTest {
         }
 
         assertThat(partitions).containsExactlyInAnyOrder(0, 1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1,256", "1,20000,1", "512,1,1", "256,1,1"})
+    void recordsWithoutAKeySpreadInEachOfTwoAlternatingTopics(
+            int batchRecords, int valueBytes, int batchesPerTurn) throws Exception {
+        createTopic("one", 2);
+        createTopic("two", 2);
+        List<NewRecord> records =
+                java.util.Collections.nCopies(batchRecords, NewRecord.of("x".repeat(valueBytes)));
+        Set<String> written = new HashSet<>();
+        for (int i = 0; i < 2 * batchesPerTurn; i++) {
+            for (String topic : List.of("one", "two")) {
+                var response =
+                        (ProduceBatch.Response) rpc.call(batch(topic, records, Optional.empty()));
+                written.add(topic + response.partition());
+            }
+        }
+
+        assertThat(written).containsExactlyInAnyOrder("one0", "one1", "two0", "two1");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.mlog.rest;
 import io.mlog.client.Records;
 import io.mlog.model.Acks;
 import io.mlog.model.KeyHash;
+import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ProduceBatch;
@@ -45,20 +46,24 @@ final class Delivery {
     private record Batch(
             List<PostedRecord> records, CompletableFuture<ProduceBatch.Response> response) {}
 
-    /** Records without a key and a partition all go to {@code keylessPartition}, in their order. */
-    Delivery(TopicLayout topic, List<PostedRecord> records, int keylessPartition) {
+    /** Each request starts a turn, so the keyless records of a small request stay in order. */
+    Delivery(TopicLayout topic, List<PostedRecord> records, StickyPartitioner.ByTopic keyless) {
         this.topic = topic;
         this.records = records;
         this.partitions = new int[records.size()];
         this.offsets = new long[records.size()];
         Arrays.fill(offsets, NOT_STORED);
+        StickyPartitioner sticky = keyless.of(topic.id()).fork();
         for (PostedRecord posted : records) {
             Bytes key = posted.record().key();
             int partition =
                     posted.partition()
                             .orElseGet(() ->
                                     key == null
-                                            ? keylessPartition
+                                            ? sticky.choose(
+                                                    1,
+                                                    posted.record().sizeBytes(),
+                                                    topic.partitions())
                                             : KeyHash.partition(
                                                     key.toByteArray(), topic.partitions()));
             try {

@@ -2,6 +2,7 @@ package io.mlog.rest;
 
 import io.mlog.client.AdminClient;
 import io.mlog.model.Acks;
+import io.mlog.model.StickyPartitioner;
 import io.mlog.protocol.Bytes;
 import io.mlog.services.http.Http;
 import io.mlog.services.http.Http.Response;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The routes that write records. The whole body is parsed and encoded before the topic is created
@@ -25,7 +25,8 @@ final class ProduceRoutes {
 
     private final Clients clients;
     private final RestMemory memory;
-    private final AtomicInteger keylessTurn = new AtomicInteger();
+    private final StickyPartitioner.ByTopic keyless =
+            new StickyPartitioner.ByTopic(Integer.MAX_VALUE);
 
     private record Options(
             String topic, BodyFormat format, Optional<ValueSchema> schema, Acks acks) {}
@@ -134,11 +135,7 @@ final class ProduceRoutes {
         AdminClient admin = session.admin();
         TopicLayout topic =
                 TopicLayout.of(Problem.await(admin.records().describeOrCreate(options.topic())));
-        Delivery delivery =
-                new Delivery(
-                        topic,
-                        records,
-                        Math.floorMod(keylessTurn.getAndIncrement(), topic.partitions()));
+        Delivery delivery = new Delivery(topic, records, keyless);
         delivery.send(admin.records(), options.acks(), session.caller());
         return delivery;
     }

@@ -11,6 +11,7 @@ import io.mlog.fixtures.Unused;
 import io.mlog.frontend.ClientPool;
 import io.mlog.model.Acks;
 import io.mlog.model.HostPort;
+import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
@@ -147,7 +148,7 @@ class ClientsTest {
                         List.of(
                                 new PostedRecord(
                                         0, 0, OptionalInt.empty(), NewRecord.of(Bytes.utf8("a")))),
-                        0);
+                        new StickyPartitioner.ByTopic(1));
 
         assertThatThrownBy(
                         () -> delivery.send(session("ann", "127.0.0.1").records(), Acks.ALL, gone))

@@ -62,7 +62,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             names = "--partition",
             paramLabel = "N",
             description =
-                    "Partition to write to (default: chosen by the key; records without a key move to the next partition when a batch is full).")
+                    "Partition to write to (default: chosen by the key; records without a key move to the next partition after every 16 KiB).")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(
