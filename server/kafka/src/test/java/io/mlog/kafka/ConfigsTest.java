@@ -68,6 +68,18 @@ final class ConfigsTest {
     }
 
     @Test
+    void anEmptyListOfNamesSelectsAllConfigs() {
+        for (int version = 1; version <= 4; version++) {
+            assertThat(describe(version, ConfigResource.TOPIC, "orders", List.of()).configs())
+                    .hasSize(2);
+            assertThat(describe(version, ConfigResource.BROKER, "", List.of()).configs())
+                    .isNotEmpty();
+            assertThat(describe(version, ConfigResource.GROUP, "readers", List.of()).configs())
+                    .isNotEmpty();
+        }
+    }
+
+    @Test
     void brokersAndGroupsAreDescribedWithKafkasNumbersOfTheSources() {
         assertThat(source(ConfigResource.BROKER, "7")).isEqualTo((byte) 2);
         assertThat(source(ConfigResource.BROKER, "")).isEqualTo((byte) 3);

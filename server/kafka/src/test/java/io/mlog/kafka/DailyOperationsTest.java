@@ -7,6 +7,8 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.records.PartitionStatus;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What operators look at: the data directory, who writes, what is configurable. */
@@ -225,6 +228,35 @@ final class DailyOperationsTest {
     }
 
     // ---- DescribeClientQuotas
+
+    @Test
+    void onlyANullNameSelectsTheDefaultQuota() {
+        assertThat(setUserQuota("")).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(setUserQuota(null)).isEqualTo(Errors.NONE);
+    }
+
+    private Errors setUserQuota(@Nullable String user) {
+        var entry = new AlterClientQuotasRequestData.EntryData();
+        entry.entity()
+                .add(
+                        new AlterClientQuotasRequestData.EntityData()
+                                .setEntityType("user")
+                                .setEntityName(user));
+        entry.ops()
+                .add(
+                        new AlterClientQuotasRequestData.OpData()
+                                .setKey("producer_byte_rate")
+                                .setValue(1000));
+        return Errors.forCode(
+                kafka.ask(
+                                ApiKeys.ALTER_CLIENT_QUOTAS,
+                                1,
+                                new AlterClientQuotasRequestData().setEntries(List.of(entry)),
+                                new AlterClientQuotasResponseData())
+                        .entries()
+                        .getFirst()
+                        .errorCode());
+    }
 
     @Test
     void nobodyHasAQuota() {

@@ -52,6 +52,17 @@ final class ProduceTest {
     }
 
     @Test
+    void anEmptyTransactionalIdMeansNoTransaction() {
+        ProduceRequestData request = request(9, -1).setTransactionalId("");
+
+        assertThat(
+                        read(9, kafka.send(KafkaExchange.frame(ApiKeys.PRODUCE, 9, request)))
+                                .errorCode())
+                .isZero();
+        assertThat(last().transaction()).isNull();
+    }
+
+    @Test
     void batchesReachTheLogFromTheFrameItself() {
         ByteBuffer frame = ByteBuffer.allocateDirect(4096);
         frame.put(frame(9, 1, Requests.batch("a"))).flip();

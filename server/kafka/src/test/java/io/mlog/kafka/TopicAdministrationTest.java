@@ -204,6 +204,9 @@ final class TopicAdministrationTest {
         assertThat(kafka.topics.byName).isEmpty();
         assertThat(missing.errorCode()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID.kafkaCode());
         assertThat(both.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.kafkaCode());
+        assertThat(delete(new DeleteTopicState()).errorCode())
+                .as("neither a name nor an id")
+                .isEqualTo(ErrorCode.INVALID_REQUEST.kafkaCode());
     }
 
     @Test

@@ -126,6 +126,9 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                         ErrorCode.INVALID_REQUEST,
                         "specify topic '" + name + "' or its id " + id + ", not both");
             }
+            if (name == null && id.equals(TopicId.ZERO)) {
+                throw new MlogException(ErrorCode.INVALID_REQUEST, "specify a topic's name or id");
+            }
             if (name == null) {
                 throw new MlogException(ErrorCode.UNKNOWN_TOPIC_ID, "no topic has the id " + id);
             }

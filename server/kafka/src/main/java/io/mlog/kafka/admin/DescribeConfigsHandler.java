@@ -96,7 +96,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
             List<String> wanted = resource.configurationKeys();
             List<DescribeConfigsResourceResult> configs = new ArrayList<>();
             for (ConfigEntry entry : entries(resource, caller)) {
-                if (wanted == null || wanted.contains(entry.name())) {
+                if (wanted == null || wanted.isEmpty() || wanted.contains(entry.name())) {
                     configs.add(config(entry, request));
                 }
             }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * request: transactional id nullable string (3+), acks int16, timeout int32, [topics]
  * </pre>
+ *
+ * @param transactionalId null if the request's is null or empty; no transaction has an empty ID
  */
 record ProduceRequest(
         @Nullable String transactionalId,
@@ -31,6 +33,7 @@ record ProduceRequest(
         short topicVersion = (short) Math.max(FIRST_SUPPORTED_VERSION, version);
         List<TopicProduceData> topics = fields.list(() -> new TopicProduceData(in, topicVersion));
         fields.end();
-        return new ProduceRequest(transactionalId, acks, timeoutMs, topics);
+        return new ProduceRequest(
+                "".equals(transactionalId) ? null : transactionalId, acks, timeoutMs, topics);
     }
 }

@@ -84,10 +84,17 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
 
     private static List<AccessEdit> edits(EntryData entry) {
         QuotaEntity entity = entity(entry.entity());
+        boolean hasEmptyName =
+                entry.entity().stream().anyMatch(part -> "".equals(part.entityName()));
         List<AccessEdit> edits = new ArrayList<>();
         for (OpData change : entry.ops()) {
             if (change.remove() && change.key().equals(CONTROLLER_MUTATION_RATE)) {
                 continue;
+            }
+            if (!change.remove() && hasEmptyName) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "a quota's user or client ID is empty; use null for the default quota");
             }
             QuotaKey key = QuotaKey.ofKafkaName(change.key());
             edits.add(
