@@ -3,6 +3,7 @@ package io.mlog.systemtests.chaos;
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListDeletedTopics;
+import io.mlog.systemtests.chaos.UserState.WrongResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ record UserClaims(UserState state) {
                             .filter(finding -> !isTrue(finding, listed))
                             .forEach(finding -> wrong.add("mlog why reports " + finding));
                     if (!wrong.isEmpty()) {
-                        throw new IllegalStateException(wrong.toString());
+                        throw new WrongResponse(wrong.toString());
                     }
                     return true;
                 });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.systemtests.chaos.Ledger.Read;
 import io.mlog.systemtests.chaos.Ledger.Removal;
 import io.mlog.systemtests.chaos.Ledger.Sent;
+import io.mlog.systemtests.chaos.UserState.WrongResponse;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.Violation;
 import java.time.Duration;
@@ -45,7 +46,7 @@ record UserReads(UserState state, UserWrites writes) {
         }
     }
 
-    /** Throws an exception that {@link UserState#retry} retries if records are only missing. */
+    /** Throws {@link WrongResponse} if an older state could explain every violation. */
     boolean require(UserTopic topic, List<Read> reads, Removal required) {
         topic.expire(state.nowMs());
         for (int partition = 0; partition < reads.size(); partition++) {
@@ -54,7 +55,7 @@ record UserReads(UserState state, UserWrites writes) {
             String where = "partition %d of %s".formatted(partition, topic);
             assertThat(found).as(where).allMatch(UserReads::mayBeStale);
             if (!found.isEmpty()) {
-                throw new IllegalStateException(where + ": " + found);
+                throw new WrongResponse(where + ": " + found);
             }
         }
         return true;
@@ -94,7 +95,7 @@ record UserReads(UserState state, UserWrites writes) {
                 long actual = offset == null ? -1 : offset.offset();
                 long expected = topic.ledgers.get(partition.partition()).committed;
                 if (actual != expected) {
-                    throw new IllegalStateException(
+                    throw new WrongResponse(
                             "the group has offset %d in %s, but committed %d"
                                     .formatted(actual, partition, expected));
                 }

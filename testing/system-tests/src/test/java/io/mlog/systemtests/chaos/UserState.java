@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -25,6 +26,9 @@ import org.apache.kafka.common.Uuid;
 final class UserState implements AutoCloseable {
     /** Longer than any fault and the recovery from it. */
     static final Duration LIMIT = Duration.ofMinutes(3);
+
+    /** Longer than a broker can be isolated. */
+    private static final Duration STALE = Duration.ofSeconds(45);
 
     final Clusters clusters;
     final FaultyCluster cluster;
@@ -42,6 +46,15 @@ final class UserState implements AutoCloseable {
     Admin kafka;
     AdminClient mlog;
     private long serial;
+
+    /** A response that is wrong, unless an isolated broker has served an older state. */
+    static final class WrongResponse extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        WrongResponse(String message) {
+            super(message);
+        }
+    }
 
     UserState(Clusters clusters, long seed) {
         this.clusters = clusters;
@@ -82,12 +95,22 @@ final class UserState implements AutoCloseable {
     /** Repeats a call until it succeeds, as a user does. An {@link AssertionError} is final. */
     <T> T retry(String what, Callable<T> call) {
         AtomicReference<T> result = new AtomicReference<>();
+        AtomicLong firstWrong = new AtomicLong(Long.MAX_VALUE);
         Await.until(
                 LIMIT,
                 what,
                 () -> {
-                    result.set(call.call());
-                    return true;
+                    try {
+                        result.set(call.call());
+                        return true;
+                    } catch (WrongResponse e) {
+                        long now = System.nanoTime();
+                        if (now - firstWrong.accumulateAndGet(now, Math::min) > STALE.toNanos()) {
+                            throw new AssertionError(what + ": " + e.getMessage(), e);
+                        }
+                        TimeUnit.SECONDS.sleep(1);
+                        throw e;
+                    }
                 });
         return result.get();
     }
