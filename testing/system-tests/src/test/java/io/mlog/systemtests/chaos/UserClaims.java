@@ -1,13 +1,16 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.client.Survey;
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.systemtests.chaos.UserState.WrongResponse;
+import io.mlog.systemtests.harness.Ran;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Compares what {@code mlog why} and {@code mlog topic deleted} report with what the user has done.
@@ -20,13 +23,16 @@ record UserClaims(UserState state) {
                 () -> {
                     var listed = state.mlog.deletedTopics().list(Optional.empty()).entries();
                     List<String> wrong = new ArrayList<>();
-                    state.deleted.forEach(topic -> checkDeleted(topic, listed, wrong));
+                    for (UserTopic topic : state.deleted) {
+                        checkDeleted(topic, listed, wrong);
+                    }
                     for (UserTopic topic : state.live) {
                         if (listed.stream().anyMatch(entry -> entry.topicId().equals(topic.id))) {
                             wrong.add(topic + " exists, but is listed as deleted");
                         }
                     }
-                    state.mlog.inspect().survey().findings().stream()
+                    Survey survey = state.mlog.inspect().survey();
+                    Stream.concat(survey.findings().stream(), survey.notes().stream())
                             .filter(finding -> !isTrue(finding, listed))
                             .forEach(finding -> wrong.add("mlog why reports " + finding));
                     if (!wrong.isEmpty()) {
@@ -37,7 +43,8 @@ record UserClaims(UserState state) {
     }
 
     private void checkDeleted(
-            UserTopic topic, List<ListDeletedTopics.Entry> listed, List<String> wrong) {
+            UserTopic topic, List<ListDeletedTopics.Entry> listed, List<String> wrong)
+            throws Exception {
         Predicate<ListDeletedTopics.Entry> describesIt =
                 entry ->
                         entry.topicId().equals(topic.id)
@@ -49,10 +56,10 @@ record UserClaims(UserState state) {
         if (listed.stream().noneMatch(describesIt)) {
             wrong.add("%s was deleted, but the list is %s".formatted(topic, listed));
         }
-        if (!state.hadDiskFault(topic.keptSince)
-                && state.mlog.inspect().findings(topic.name).stream()
-                        .noneMatch(each -> each.cause().equals(FindingCause.DATA_KEPT.name()))) {
-            wrong.add("mlog why does not mention the deletion of " + topic);
+        Ran why = state.cluster.mlog(UserState.LIMIT, "why", "topic", topic.name);
+        if (!(why.out() + why.err()).contains("mlog topic undelete")
+                && !state.hadDiskFault(topic.keptSince)) {
+            wrong.add("mlog why does not offer to undelete %s: %s".formatted(topic, why));
         }
     }
 

@@ -97,7 +97,7 @@ final class UserWrites implements AutoCloseable {
             throws InterruptedException {
         boolean inTransaction = producer == transactional;
         List<Pending> pending = new ArrayList<>();
-        @Nullable Exception failure = null;
+        Exception failure = null;
         try {
             for (int left = 1 + state.random.nextInt(MAX_RECORDS); left > 0; left--) {
                 pending.add(sendOne(producer, topic, outcomes.get()));
