@@ -52,6 +52,9 @@ final class FollowerReplica implements Role {
     /** Whether this replica is in the ISR, and the ISR would be below the min ISR without it. */
     private boolean neededForMinIsr;
 
+    /** Whether this replica is outside an ISR that is large enough without it. */
+    private boolean dispensable;
+
     /**
      * A log start offset that the leader relies on; nothing is fetched until it is durable (R13).
      */
@@ -82,6 +85,7 @@ final class FollowerReplica implements Role {
         int self = replica.context().self().brokerId();
         partitionEpoch = view.partitionEpoch();
         neededForMinIsr = view.isr().contains(self) && !view.canSpare(self);
+        dispensable = !view.isr().contains(self) && view.canSpare(self);
     }
 
     /** Describes the role in log messages. */
@@ -155,8 +159,8 @@ final class FollowerReplica implements Role {
     void repairAttempted() {
         if (corrupt && !replica.repair().isDue() && !replica.repair().needsRebuild()) {
             corrupt = false;
-            fetchable();
         }
+        fetchable();
         rebuildIfOutsideMaximalIsr();
     }
 
@@ -182,6 +186,9 @@ final class FollowerReplica implements Role {
     Optional<FetchPosition> position() {
         if (truncating || (replica.disk() != Verdict.SOUND && !neededForMinIsr)) {
             return Optional.empty();
+        }
+        if (dispensable && replica.repair().isPostponed() && !replica.isInSyncOrEligible()) {
+            return Optional.empty(); // In the ISR, this replica would soon be elected again.
         }
         long durableStart = replica.log().lifecycle().durableLogStartOffset();
         if (durableStart < Math.min(requiredLogStartOffset, replica.log().logStartOffset())) {

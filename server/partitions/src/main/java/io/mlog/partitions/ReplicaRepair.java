@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  * a source is unreachable   retriable error   leads *               fetches
  * no source has a copy      CORRUPT_MESSAGE   leads *               fetches
  * an obstacle               retriable error   resigns               copies its whole log again
+ * postponed **              retriable error   resigns               fetches only for the min ISR
  *
  * * unless the missing offsets are not committed, and thus block the followers
+ * ** because earlier repairs of the same segment did not last, see {@link RepairRelapses}
  * </pre>
  */
 public final class ReplicaRepair {
@@ -57,12 +59,17 @@ public final class ReplicaRepair {
      */
     public record Read(int currentLeaderEpoch, long offset, int batchEpoch, boolean saved) {}
 
-    /** An attempt that has considered this many reports of corruption. */
-    private record Attempt(long reports, RepairResult result) {}
+    /**
+     * An attempt that has considered this many reports of corruption.
+     *
+     * @param postponement why the attempt has done nothing; empty if it has run
+     */
+    private record Attempt(long reports, RepairResult result, String postponement) {}
 
     private final ReplicaState replica;
     private volatile @Nullable Attempt last;
     private volatile boolean truncationFailed;
+    private RepairRelapses relapses = RepairRelapses.NONE; // owned by the thread of the attempts
 
     ReplicaRepair(ReplicaState replica) {
         this.replica = replica;
@@ -94,6 +101,16 @@ public final class ReplicaRepair {
                 || result().filter(result -> !result.obstacle().isEmpty()).isPresent();
     }
 
+    /** Whether the log stays corrupt for now, because its earlier repairs did not last. */
+    boolean isPostponed() {
+        return !postponement().isEmpty();
+    }
+
+    private String postponement() {
+        Attempt attempt = last;
+        return attempt != null && replica.log().isCorrupt() ? attempt.postponement : "";
+    }
+
     /** Whether uncommitted offsets are missing, so that no follower can copy past them. */
     public boolean blocksCommits() {
         return result().stream()
@@ -111,6 +128,7 @@ public final class ReplicaRepair {
     boolean shouldResign() {
         return replica.log().isCorrupt()
                 && (needsRebuild()
+                        || isPostponed()
                         || (blocksCommits()
                                 && replica.publishedHighWatermark() != HighWatermark.UNKNOWN));
     }
@@ -138,6 +156,14 @@ public final class ReplicaRepair {
             return Optional.empty();
         }
         long reports = replica.log().corruptionReportCount();
+        long nowMs = replica.context().timer().nowMs();
+        Optional<String> reason = relapses.reasonToWait(replica.log().corruptions(), nowMs);
+        if (loss == Loss.REPORT && reason.isPresent()) {
+            RepairResult nothing = new RepairResult(List.of(), List.of(), List.of(), "");
+            last = new Attempt(reports, nothing, reason.get());
+            replica.locked(this::attempted);
+            return Optional.of(nothing);
+        }
         Optional<RepairResult> result;
         try {
             var self =
@@ -157,9 +183,12 @@ public final class ReplicaRepair {
                                             List.of(), List.of(), List.of(), failure.reason()))
                             : Optional.empty();
         }
+        relapses =
+                relapses.afterRewriting(
+                        replica.log().repair().takeRewritten(), replica.context().timer().nowMs());
         // What keeps an operator from accepting a loss is no reason to rebuild the replica.
         if (loss == Loss.REPORT) {
-            result.ifPresent(outcome -> last = new Attempt(reports, outcome));
+            result.ifPresent(outcome -> last = new Attempt(reports, outcome, ""));
         }
         replica.locked(this::attempted);
         return result;
@@ -312,6 +341,10 @@ public final class ReplicaRepair {
 
     /** What the repair of a corrupt log is doing. */
     String state() {
+        String postponement = postponement();
+        if (!postponement.isEmpty()) {
+            return postponement;
+        }
         RepairResult result = result().orElse(null);
         if (result == null || (result.missing().isEmpty() && result.obstacle().isEmpty())) {
             return "The broker is repairing it";

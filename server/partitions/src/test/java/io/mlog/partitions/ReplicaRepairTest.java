@@ -138,6 +138,78 @@ final class ReplicaRepairTest extends ThreeReplicas {
         assertThat(third.log()).containsExactly("0=a", "1=x");
     }
 
+    @Test
+    void aRepairThatDoesNotLastMovesTheLeadership() {
+        commit("a", "b");
+        leader.partition.log().roll();
+        leader.disk.faults().failReads(file -> file.endsWith("0".repeat(20) + ".log"));
+
+        for (int repairs = 0; repairs <= 3; repairs++) {
+            assertThat(leader.proposals).isEmpty();
+            assertThat(leader.partition.log().repair().replacements()).isEqualTo(repairs);
+            assertThat(leader.consume(0, false).error()).isEqualTo(ErrorCode.STORAGE_ERROR);
+            leader.repairFrom(second);
+            leader.partition.tick(0);
+        }
+
+        assertThat(leader.proposals).isNotEmpty();
+        assertThat(leader.proposals.getLast().isr()).noneMatch(member -> member.brokerId() == 1);
+    }
+
+    @Test
+    void theFormerLeaderStaysOutOfTheIsrUntilItsNextRepair() {
+        commit("a", "b");
+        relapse(4);
+
+        leader.image(2, 2, 2, 1, 2, 3);
+        leader.repairFrom(second);
+        assertThat(leader.partition.position()).isEmpty();
+        assertThat(leader.logEnd()).as("the log is not discarded").isEqualTo(2);
+
+        time.pass(60_000);
+        leader.repairFrom(second);
+        assertThat(leader.position().fetchOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aLeaderThatCannotResignRepairsWithGrowingPausesAndSaysSo() {
+        commit("a", "b");
+        all(1, 2, 1, 1);
+        relapse(4);
+
+        for (int seconds = 0; seconds < 600; seconds += 10) {
+            time.pass(10_000);
+            relapse(1);
+        }
+
+        assertThat(leader.partition.log().repair().replacements()).isEqualTo(6);
+        assertThat(leader.consume(0, false).error()).isEqualTo(ErrorCode.STORAGE_ERROR);
+        assertThat(leader.partition.status().problem())
+                .contains("rewritten 6 times", "Replace the disk");
+    }
+
+    @Test
+    void repairsThatLastAreForgotten() {
+        commit("a", "b");
+
+        for (int i = 0; i < 5; i++) {
+            relapse(2);
+            time.pass(2 * 3_600_000);
+        }
+
+        assertThat(leader.partition.log().repair().replacements()).isEqualTo(10);
+    }
+
+    /** The leader's first segment is corrupt again after each repair. */
+    private void relapse(int times) {
+        for (int i = 0; i < times; i++) {
+            if (!leader.partition.log().isCorrupt()) {
+                leader.corruptFirstBatch();
+            }
+            leader.repairFrom(second);
+        }
+    }
+
     private void letThirdLeadWithoutItsProducers() throws IOException {
         commit("a");
         letThirdLeadWithAFlippedBit(7); // in the base offset of the first batch

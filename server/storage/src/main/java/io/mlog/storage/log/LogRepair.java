@@ -61,6 +61,9 @@ public final class LogRepair {
      */
     private volatile List<SurveyedSegment> surveys = List.of();
 
+    /** The files of the segments that were replaced, until {@link #takeRewritten}. */
+    private final List<String> rewritten = new ArrayList<>();
+
     private long surveyedReports = -1;
     private int attempts;
     private BooleanSupplier roll = () -> false;
@@ -129,6 +132,13 @@ public final class LogRepair {
                 surveys = List.of();
             }
         }
+    }
+
+    /** The files of the segments that were replaced since the last call. Thread of the attempts. */
+    public List<String> takeRewritten() {
+        List<String> files = List.copyOf(rewritten);
+        rewritten.clear();
+        return files;
     }
 
     /** How often corrupt segments were replaced since the log was opened. Does not block. */
@@ -238,6 +248,7 @@ public final class LogRepair {
                 throw new RepairedSegment.Outdated();
             }
             replacements.incrementAndGet();
+            rewritten.add(segments.getFirst().path().toString());
             log.health()
                     .forget(corruption ->
                             segmentOf(corruption, before).filter(segments::contains).isPresent());
