@@ -125,10 +125,11 @@ public final class DataDirectory implements AutoCloseable {
         this.journal = new Journal(journalFiles, new JournalOwner(random));
         this.deferredLogs = new DeferredLogs(store, root);
         this.deferred = new DeferredRecovery(store, root, deferredLogs, directories);
-        this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints, deferred);
+        this.kept = new KeptDirectories(store, root, directories, children);
+        this.replay =
+                new JournalReplay(journalFiles, journal, directories, checkpoints, deferred, kept);
         this.opener =
                 new LogOpener(checkpoints, journal, replay, deferred, stoppedCleanly, wasSynced);
-        this.kept = new KeptDirectories(store, root, directories, children);
         this.transitions =
                 new KeptTransitions(
                         store,

@@ -34,7 +34,7 @@ record DeferredRecovery(
         CheckedFile.completeReplace(store, root.resolve(DeferredLogs.FILE), FileKind.DEFERRED_LOGS);
         if (mustExist && !store.exists(root.resolve(DeferredLogs.FILE))) {
             LOG.error(
-                    "{} is missing, so the journal is replayed only into partitions that have a directory",
+                    "{} is missing, so it is rebuilt from the journal",
                     root.resolve(DeferredLogs.FILE));
             return false;
         }
@@ -42,7 +42,7 @@ record DeferredRecovery(
             list.read();
         } catch (DamagedFileException | UnreadableFileException e) {
             LOG.error(
-                    "cannot read the list of new partitions, so the journal is replayed only into partitions that have a directory: {}",
+                    "cannot read the list of new partitions, so it is rebuilt from the journal: {}",
                     e.getMessage());
             return false;
         }
@@ -72,6 +72,11 @@ record DeferredRecovery(
 
     boolean hasDirectory(PartitionName name) {
         return store.exists(list.directory(name));
+    }
+
+    /** Whether the log has deleted its first segment, which no replay may create again. */
+    boolean hasDroppedFirstSegment(PartitionName name) throws IOException {
+        return hasSegments(name) && !store.exists(firstSegment(name));
     }
 
     boolean hasSegments(PartitionName name) throws IOException {

@@ -1,11 +1,9 @@
 package io.mlog.storage;
 
 import io.mlog.model.Plural;
-import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileFailure;
-import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
@@ -49,6 +47,7 @@ final class JournalReplay {
     private final PartitionDirectories directories;
     private final Checkpoints checkpoints;
     private final DeferredRecovery deferred;
+    private final JournalOwners owners;
 
     // Filled by run, before other threads use this object.
     private final Map<PartitionName, Target> targets = new LinkedHashMap<>();
@@ -93,13 +92,15 @@ final class JournalReplay {
             Journal journal,
             PartitionDirectories directories,
             Checkpoints checkpoints,
-            DeferredRecovery deferred) {
+            DeferredRecovery deferred,
+            KeptDirectories kept) {
         this.store = files.store();
         this.files = files;
         this.journal = journal;
         this.directories = directories;
         this.checkpoints = checkpoints;
         this.deferred = deferred;
+        this.owners = new JournalOwners(files, kept);
     }
 
     /**
@@ -113,9 +114,7 @@ final class JournalReplay {
         lacksDeferredLogs = !knowsDeferredLogs;
         try {
             if (store.isDirectory(files.path())) {
-                CheckedFile.completeReplace(store, files.stateFile(), FileKind.JOURNAL_STATE);
-                // The previous process may have died before its last state file was durable.
-                store.syncDirectory(files.path());
+                files.settleState();
                 corrupt = files.isUnreplayed();
             }
             JournalState state = replay();
@@ -170,6 +169,11 @@ final class JournalReplay {
                     }
 
                     @Override
+                    public void usesCopy(Damage damage) {
+                        LOG.warn("using the copy of the journal's state: {}", damage);
+                    }
+
+                    @Override
                     public void torn(Damage damage) {
                         LOG.warn(
                                 "ignoring the invalid last write of the journal: {}. This is expected if a crash interrupted the write, because its records were not yet acknowledged as durable. If the disk corrupted the write later, acknowledged records may be missing on this broker",
@@ -210,15 +214,41 @@ final class JournalReplay {
     private Target target(JournalEntry first) throws IOException {
         PartitionName name = first.name();
         boolean fromBeginning = first.segmentBase() == 0 && first.position() == 0;
+        RecoveryPoint point = checkpoints.recoveryPoint(name);
+        boolean hadDurableFiles = point != null && point.durable().offset() > 0;
+        if (lacksDeferredLogs && fromBeginning && !hadDurableFiles && mayHaveBeenListed(first)) {
+            deferred.list().restore(name);
+        }
         boolean createsFiles = fromBeginning && deferred.list().contains(name);
         Path directory = createsFiles ? deferred.list().directory(name) : locate(name);
-        if (lacksDeferredLogs && fromBeginning && directory == null && !files.isUnreplayed()) {
-            // The journal may have the only copy of these records. The mark keeps it for the
-            // operator even if the broker writes a new list and then crashes again.
-            files.markUnreplayed();
-            corrupt = true;
+        return new Target(directory == null ? restoreName(first) : directory, point, createsFiles);
+    }
+
+    private boolean mayHaveBeenListed(JournalEntry first) throws IOException {
+        Path usual = deferred.list().directory(first.name());
+        Path directory = locate(first.name());
+        return directory == null
+                ? mayOwn(first, usual)
+                : directory.equals(usual) && !deferred.hasDroppedFirstSegment(first.name());
+    }
+
+    /**
+     * Rebuilds the name file of a partition that is too new to be in a checkpoint.
+     *
+     * @return its directory; null if the partition has none
+     */
+    private @Nullable Path restoreName(JournalEntry first) throws IOException {
+        Path usual = files.root().resolve(first.name().topicPartition().toString());
+        if (!deferred.hasSegments(first.name()) || !mayOwn(first, usual)) {
+            return null;
         }
-        return new Target(directory, checkpoints.recoveryPoint(name), createsFiles);
+        directories.fill(usual, first.name(), false);
+        LOG.warn("rebuilt {} from the journal", usual.resolve(PartitionDirectories.METADATA));
+        return usual;
+    }
+
+    private boolean mayOwn(JournalEntry first, Path directory) throws IOException {
+        return owners.mayOwn(first, directory, found == null ? Set.of() : found.keySet());
     }
 
     /** Whether the entry is in the part of the log that is known to be on disk. */

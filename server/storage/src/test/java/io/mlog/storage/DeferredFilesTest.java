@@ -11,6 +11,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.FileKind;
+import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.journal.Journal;
@@ -395,31 +396,22 @@ class DeferredFilesTest {
     }
 
     @Test
-    void aCorruptListKeepsTheJournalAndIsReportedAsALoss() throws IOException {
+    void aSecondCrashAfterTheLossOfTheListLosesNothing() throws IOException {
         produce(create());
-        disk.store.flipBit(LIST, 20, 1);
+        disk.store.delete(LIST);
+        disk.stop(Crash.PROCESS);
+        create("other", new TopicId(3, 4), 1);
 
-        assertThat(restart(Crash.POWER)).isEmpty();
-        assertThat(disk.directory.hadCorruptJournal()).isTrue();
+        assertThat(restart(Crash.POWER)).isEqualTo(Disk.expected(0, 1));
+        assertThat(disk.directory.hadCorruptJournal()).isFalse();
     }
 
     @Test
-    void aMissingListKeepsTheJournalAndIsReportedAsALoss() throws IOException {
+    void aJournalThatAnEarlierReleaseCouldNotReplayIsKept() throws IOException {
         produce(create());
-        disk.store.delete(LIST);
+        disk.store.open(JournaledDisk.JOURNAL.resolve("unreplayed"), FileStore.Open.CREATE).close();
 
-        assertThat(restart(Crash.PROCESS)).isEmpty();
-        assertThat(disk.directory.hadCorruptJournal()).isTrue();
-    }
-
-    @Test
-    void aSecondCrashAfterTheLossOfTheListStillKeepsTheJournal() throws IOException {
-        produce(create());
-        disk.store.delete(LIST);
         restart(Crash.PROCESS);
-        create();
-
-        restart(Crash.POWER);
         assertThat(disk.directory.hadCorruptJournal()).isTrue();
         checkpoint();
 

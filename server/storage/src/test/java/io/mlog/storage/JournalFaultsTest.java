@@ -172,12 +172,26 @@ class JournalFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state", "0000000000.journal", "0000000001.journal"})
+    @ValueSource(strings = {"0000000000.journal", "0000000001.journal"})
     void aMissingFileIsReportedAndCostsNothingThatTheSegmentsHave(String name) throws IOException {
         try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
             Disk disk = journaled.disk;
             journaled.produce(9);
             disk.store.delete(JournaledDisk.JOURNAL.resolve(name));
+
+            assertThat(journaled.after(Crash.PROCESS)).isEqualTo(Disk.expected(0, 9));
+            assertThat(disk.directory.hadCorruptJournal()).isTrue();
+        }
+    }
+
+    @Test
+    void theLossOfTheStateAndItsCopyIsReportedAndCostsNothingThatTheSegmentsHave()
+            throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(9);
+            disk.store.delete(JournaledDisk.JOURNAL.resolve("state"));
+            disk.store.delete(JournaledDisk.JOURNAL.resolve("state.copy"));
 
             assertThat(journaled.after(Crash.PROCESS)).isEqualTo(Disk.expected(0, 9));
             assertThat(disk.directory.hadCorruptJournal()).isTrue();
@@ -193,6 +207,7 @@ class JournalFaultsTest {
             assertThat(journaled.produce(3)).isEqualTo(3);
             Path state = JournaledDisk.JOURNAL.resolve("state");
             disk.store.rename(state, state.resolveSibling("state.tmp"));
+            disk.store.delete(state.resolveSibling("state.copy"));
             if (oldNameRemains) {
                 disk.store.open(state, FileStore.Open.CREATE).close();
             }

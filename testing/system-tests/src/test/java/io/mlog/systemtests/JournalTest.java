@@ -125,6 +125,7 @@ class JournalTest {
             broker.awaitSegmentsWritten();
             broker.kill9();
             Files.writeString(data.resolve("journal/state"), "not a journal state");
+            Files.delete(data.resolve("journal/state.copy"));
 
             Ran verify = mlog("verify", data.toString());
             broker.inJvm().start();

@@ -146,6 +146,12 @@ public final class DeferredLogs {
         return files;
     }
 
+    /** Lists a log of the previous process again in memory, after the loss of the file. */
+    public synchronized void restore(PartitionName name) {
+        entries.putIfAbsent(key(name), new Entry(name, null));
+        changed = true;
+    }
+
     /**
      * The store for opening an existing log. A full disk can keep a recovered log in the file, so
      * it needs the same precautions as a new one.

@@ -104,6 +104,11 @@ final class JournalCheck implements JournalReader.Listener {
     }
 
     @Override
+    public void usesCopy(Damage damage) {
+        report.finding(damage);
+    }
+
+    @Override
     public void torn(Damage damage) {
         report.note(damage);
     }

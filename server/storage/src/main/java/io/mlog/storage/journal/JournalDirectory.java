@@ -1,13 +1,18 @@
 package io.mlog.storage.journal;
 
 import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.file.DamagedFileException;
+import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /** The directory {@code journal} of a data directory, and the names of its files. Blocks. */
 public record JournalDirectory(FileStore store, Path root) {
@@ -29,6 +34,36 @@ public record JournalDirectory(FileStore store, Path root) {
 
     public Path stateFile() {
         return path().resolve(JournalState.FILE);
+    }
+
+    Path stateCopy() {
+        return path().resolve(JournalState.COPY);
+    }
+
+    /**
+     * Makes the state that a crash left durable, and its copy equal to it. An older copy would
+     * replay discarded entries, so the copy is deleted if it cannot be written.
+     */
+    public void settleState() throws IOException {
+        CheckedFile.completeReplace(store, stateFile(), FileKind.JOURNAL_STATE);
+        JournalState state = intactState(stateFile());
+        if (state != null && !state.equals(intactState(stateCopy()))) {
+            try {
+                state.saveCopy(store, path());
+            } catch (IOException _) {
+                store.delete(stateCopy());
+            }
+        }
+        store.syncDirectory(path());
+    }
+
+    /** Null if the file is missing, corrupt or unreadable. */
+    @Nullable JournalState intactState(Path file) throws IOException {
+        try {
+            return JournalState.read(store, file);
+        } catch (NoSuchFileException | DamagedFileException | UnreadableFileException _) {
+            return null;
+        }
     }
 
     Path file(int number) {
@@ -82,12 +117,7 @@ public record JournalDirectory(FileStore store, Path root) {
         store.syncDirectory(root);
     }
 
-    /** Records durably that the journal may have the only copy of records that were skipped. */
-    public void markUnreplayed() throws IOException {
-        store.open(path().resolve(UNREPLAYED), FileStore.Open.CREATE).close();
-        store.syncDirectory(path());
-    }
-
+    /** Whether release 0.4.0 has noted that it skipped records which only the journal has. */
     public boolean isUnreplayed() {
         return store.exists(path().resolve(UNREPLAYED));
     }
@@ -104,6 +134,8 @@ public record JournalDirectory(FileStore store, Path root) {
             setAside();
             return;
         }
+        store.delete(path().resolve(JournalState.COPY + CheckedFile.TEMPORARY));
+        store.delete(stateCopy());
         store.delete(path().resolve(JournalState.FILE + CheckedFile.TEMPORARY));
         store.delete(stateFile());
         store.syncDirectory(path());

@@ -4,6 +4,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.file.UnreadableFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -35,6 +36,9 @@ public final class JournalReader {
 
         /** The last round was not written completely, so it was never acknowledged. */
         default void torn(Damage damage) {}
+
+        /** The state file is corrupt or missing. The reader uses its copy, so nothing is lost. */
+        default void usesCopy(Damage damage) {}
     }
 
     public JournalReader(JournalDirectory directory, Listener listener) {
@@ -45,18 +49,11 @@ public final class JournalReader {
     /**
      * Reads the journal.
      *
-     * @return its state; null if the state file is missing or corrupt, which is reported
+     * @return its state; null if the state file and its copy are both unusable, which is reported
      */
     public @Nullable JournalState run() throws IOException {
-        JournalState state;
-        try {
-            state = JournalState.read(directory.store(), directory.stateFile());
-        } catch (DamagedFileException e) {
-            listener.corrupt(e.damage());
-            return null;
-        } catch (NoSuchFileException e) {
-            listener.corrupt(
-                    new Damage(directory.stateFile().toString(), 0, -1, "this file", "none"));
+        JournalState state = readState();
+        if (state == null) {
             return null;
         }
         readFiles(state);
@@ -64,6 +61,47 @@ public final class JournalReader {
             listener.torn(torn);
         }
         return state;
+    }
+
+    private @Nullable JournalState readState() throws IOException {
+        String file = directory.stateFile().toString();
+        Damage damage;
+        try {
+            return JournalState.read(directory.store(), directory.stateFile());
+        } catch (DamagedFileException e) {
+            damage = e.damage();
+        } catch (NoSuchFileException _) {
+            damage = new Damage(file, 0, -1, "this file", "none");
+        } catch (UnreadableFileException e) {
+            if (usableCopy() == null) {
+                throw e; // A later start may be able to read it.
+            }
+            damage = new Damage(file, 0, -1, "a readable file", "an I/O error");
+        }
+        JournalState copy = usableCopy();
+        if (copy == null) {
+            listener.corrupt(damage);
+        } else {
+            listener.usesCopy(damage);
+        }
+        return copy;
+    }
+
+    /** Release 0.4.0 neither writes nor deletes the copy, so it may be an earlier journal's. */
+    private @Nullable JournalState usableCopy() throws IOException {
+        JournalState copy = directory.intactState(directory.stateCopy());
+        if (copy == null) {
+            return null;
+        }
+        for (int number : directory.numbers()) {
+            ByteBuffer first =
+                    directory.store().readFirst(directory.file(number), RoundHeader.BYTES);
+            RoundHeader round = RoundHeader.read(first, 0);
+            if (round != null && round.journalId() != copy.journalId()) {
+                return null;
+            }
+        }
+        return copy;
     }
 
     private void readFiles(JournalState state) throws IOException {

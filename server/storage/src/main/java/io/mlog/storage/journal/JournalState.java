@@ -12,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The file {@code journal/state}, which says which entries a start must replay. Its body is
- * big-endian:
+ * The file {@code journal/state}, which says which entries a start must replay. No record in the
+ * journal can be used without it, so it has a copy. Its body is big-endian:
  *
  * <pre>
  * position size field
@@ -29,6 +29,7 @@ import java.util.Map;
  */
 public record JournalState(long journalId, long head, Map<PartitionName, Long> discarded) {
     static final String FILE = "state";
+    static final String COPY = "state.copy";
 
     private static final int FIXED_BYTES = 20;
 
@@ -50,8 +51,19 @@ public record JournalState(long journalId, long head, Map<PartitionName, Long> d
         return new JournalState(journalId, address, rest);
     }
 
-    /** Replaces the file durably. */
+    /** Replaces the file and its copy durably. After a crash in between, either one is valid. */
     void save(FileStore store, Path directory) throws IOException {
+        saveCopy(store, directory);
+        CheckedFile.replace(store, directory.resolve(FILE), FileKind.JOURNAL_STATE, encode());
+    }
+
+    /** The caller fsyncs the directory. */
+    void saveCopy(FileStore store, Path directory) throws IOException {
+        CheckedFile.replaceBeforeDirectorySync(
+                store, directory.resolve(COPY), FileKind.JOURNAL_STATE, encode());
+    }
+
+    private ByteBuffer encode() {
         int size = FIXED_BYTES;
         for (PartitionName name : discarded.keySet()) {
             size += name.sizeBytes() + Long.BYTES;
@@ -62,7 +74,7 @@ public record JournalState(long journalId, long head, Map<PartitionName, Long> d
             name.put(body);
             body.putLong(address);
         });
-        CheckedFile.replace(store, directory.resolve(FILE), FileKind.JOURNAL_STATE, body.flip());
+        return body.flip();
     }
 
     /**

@@ -58,6 +58,7 @@ final class JournalFuzzTest implements FuzzTarget {
             journalFiles = journaled.files();
             copy(journaled.disk.store.crash(MemoryFileStore.Crash.POWER, new Random(1)), Disk.ROOT);
         }
+        files.remove(STATE.resolveSibling(JournalState.COPY)); // It would replace an invalid input.
     }
 
     private void copy(FileStore store, Path directory) throws IOException {
