@@ -112,6 +112,7 @@ final class FollowerReplica implements Role {
 
     /** Called after the replica has taken this role. Makes the log durable and starts fetching. */
     void begin(PartitionView view) {
+        replica.log().formerEndOffset(0); // The leader's log decides which offsets exist.
         replica.flushUnlessDurable();
         if (!replica.tiered().remote().isEmpty() && replica.tiered().policy().isDisabled()) {
             // The leader deletes the remote log based on the start offset that followers report.

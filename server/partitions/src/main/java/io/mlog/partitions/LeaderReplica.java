@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.core.replication.FollowerStatus;
@@ -17,8 +18,10 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchStamp;
+import io.mlog.records.GapBatch;
 import io.mlog.services.replication.ReplicaFetchPartition;
 import io.mlog.services.replication.ReplicaIdentity;
+import io.mlog.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +32,8 @@ import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader role of a replica. It appends producers' batches, tracks the progress of the
@@ -37,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * the partition's lock.
  */
 final class LeaderReplica implements Role {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderReplica.class);
+
     private final ReplicaState replica;
     private final LeaderState leadership;
     private final ProducerAdmission admission;
@@ -340,6 +347,7 @@ final class LeaderReplica implements Role {
         if (readOnly != null) {
             return readOnly;
         }
+        skipLostOffsets();
         boolean idempotent = BatchHeader.producerId(batches, at) != BatchHeader.NO_PRODUCER_ID;
         if (idempotent) {
             AppendOutcome known = admission.check(batches, at, origin, principal, now);
@@ -372,6 +380,33 @@ final class LeaderReplica implements Role {
                 stamp,
                 replica.tiered().startOffset(),
                 replica.highWatermark().value() >= endOffset);
+    }
+
+    /**
+     * Covers the offsets that the log has lost at its end with gap batches, so that no new record
+     * gets one of them. A link copies those offsets from its source instead.
+     *
+     * @throws MlogException if the gap cannot be appended
+     */
+    void skipLostOffsets() {
+        PartitionLog log = replica.log();
+        long formerEnd = log.formerEndOffset();
+        if (formerEnd <= log.logEndOffset() || !(currentView.link() instanceof LinkView.Writable)) {
+            return;
+        }
+        long lostFrom = log.logEndOffset();
+        while (log.logEndOffset() < formerEnd) {
+            int offsets = (int) Math.min(formerEnd - log.logEndOffset(), RemoteLog.GAP_OFFSETS);
+            ByteBuffer gap = ByteBuffer.allocate(BatchHeader.SIZE);
+            GapBatch.put(gap, 0, log.logEndOffset(), offsets, leaderEpoch());
+            log.appendAsFollower(gap, replica.nowMs());
+        }
+        LOG.warn(
+                "the log of {} ended at offset {}, and continues at its former end offset {}",
+                replica.name(),
+                lostFrom,
+                formerEnd);
+        appended();
     }
 
     /** Starts to replicate and flush the batches that were just appended. */

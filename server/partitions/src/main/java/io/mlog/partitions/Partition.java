@@ -218,6 +218,7 @@ public final class Partition implements FetchTarget, Prefetchable {
             replica.producers().forgetDistant(replica.log().logEndOffset());
             LeaderReplica leader = new LeaderReplica(replica, view, former);
             replica.become(leader);
+            skipLostOffsets(leader);
             if (view.link() instanceof LinkView.Promoting) {
                 leader.linked().promote();
             } else if (view.link() instanceof LinkView.Writable writable
@@ -227,6 +228,24 @@ public final class Partition implements FetchTarget, Prefetchable {
             Undeletion undeletion = replica.undeletion();
             if (undeletion != null && view.link() instanceof LinkView.Writable) {
                 leader.linked().abortCopiedTransactions(undeletion.leaderEpoch());
+            }
+        }
+    }
+
+    /**
+     * Keeps the consumers' positions in range. With other replicas the gap waits for the first
+     * append, because its epoch would make this log win an election against a complete one. After a
+     * failure, as on a full disk, every append tries again too.
+     */
+    private void skipLostOffsets(LeaderReplica leader) {
+        if (leader.hasFollowers()) {
+            return;
+        }
+        try {
+            leader.skipLostOffsets();
+        } catch (MlogException failure) {
+            if (replica.log().offlineReason().isPresent()) {
+                replica.markOffline(failure);
             }
         }
     }

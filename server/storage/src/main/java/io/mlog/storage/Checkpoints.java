@@ -96,6 +96,12 @@ public final class Checkpoints {
                 point == null ? 0 : point.durable().offset());
     }
 
+    /** The log start offset that the previous incarnation has recorded, or 0. */
+    synchronized long formerStartOffset(PartitionName name) {
+        RecoveryPoint point = pointsAtStart.get(name);
+        return point == null ? 0 : point.logStartOffset();
+    }
+
     private Map<PartitionName, RecoveryPoint> readPoints(Path file) throws IOException {
         try {
             return RecoveryPointsFile.decode(

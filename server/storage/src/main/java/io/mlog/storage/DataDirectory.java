@@ -57,6 +57,7 @@ public final class DataDirectory implements AutoCloseable {
     private final DirectoryMetadata metadata;
     private final PartitionDirectories directories;
     private final Checkpoints checkpoints;
+    private final FormerEnds formerEnds;
     private final DeferredLogs deferredLogs;
     private final DeferredRecovery deferred;
     private final Journal journal;
@@ -119,6 +120,7 @@ public final class DataDirectory implements AutoCloseable {
         this.brokerEpoch = metadata.nextBootEpoch(clock.millis());
         this.stoppedCleanly = metadata.takeCleanStop();
         this.checkpoints = new Checkpoints(store, root);
+        this.formerEnds = new FormerEnds(store, root);
         this.diskSpace = new DiskSpace(store, root, marginBytes);
         this.synced = new SyncedMark(store, root, brokerEpoch);
         JournalDirectory journalFiles = new JournalDirectory(store, root);
@@ -596,6 +598,16 @@ public final class DataDirectory implements AutoCloseable {
                 opener.truncatedAt(name));
     }
 
+    /** The log start offset that the previous incarnation has recorded, or 0. */
+    public long formerStartOffset(PartitionName name) {
+        return checkpoints.formerStartOffset(name);
+    }
+
+    /** The offsets at which the logs that have lost their last records must continue. */
+    public FormerEnds formerEnds() {
+        return formerEnds;
+    }
+
     /** Whether the journal was corrupt at startup, so that any log may have lost its end. */
     public boolean hadCorruptJournal() {
         return replay.wasCorrupt();
@@ -618,6 +630,7 @@ public final class DataDirectory implements AutoCloseable {
         persistIndexes(checkpoints.logs(), checkpoints.logCount());
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
+        formerEnds.saveChanges();
         deferredLogs.saveChanges();
         synced.renew();
     }
@@ -626,6 +639,7 @@ public final class DataDirectory implements AutoCloseable {
     public void writeCheckpointsOf(Map<PartitionLog, Long> highWatermarks) throws IOException {
         persistIndexes(highWatermarks.keySet(), checkpoints.logCount());
         checkpoints.writeOnly(highWatermarks);
+        formerEnds.saveChanges();
         deferredLogs.saveChanges();
         synced.renew();
     }

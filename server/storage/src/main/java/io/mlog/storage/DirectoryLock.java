@@ -17,7 +17,7 @@ final class DirectoryLock {
             Pattern.compile(
                     "(.+-\\d+|identity|boot-epoch|clean-stop|logs-synced|recovery-point"
                             + "|high-watermarks|cleaner-offsets|deferred-logs|raft|secrets"
-                            + "|remote-cache|journal|all-kafka-variables|lost-records"
+                            + "|remote-cache|journal|all-kafka-variables|lost-records|former-ends"
                             + "|trusted-time|rejoin|abandoned\\.\\d+|(moved|copied)-from-tmp)"
                             + "(\\.[a-z].*)?|.+\\.unknown\\.\\d+");
 

@@ -9,7 +9,9 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.producer.ProducerStates;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
@@ -19,6 +21,7 @@ import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.PartitionSettings;
 import io.mlog.partitions.ProducerBudget;
 import io.mlog.partitions.ReplayedProducers;
+import io.mlog.partitions.ReplicaRepair;
 import io.mlog.partitions.Undeletion;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.FoundPartition;
@@ -260,13 +263,15 @@ public final class DiskPartitionStore implements PartitionStore {
     private List<TopicIdPartition> suspects(MetadataImage image) {
         List<TopicIdPartition> suspects = new ArrayList<>();
         List<String> losses = new ArrayList<>();
+        Map<PartitionName, Long> formerEnds = formerEnds(image);
         boolean soleIsrMemberOfAny = false;
         for (TopicImage topic : new TreeMap<>(image.topicsByName()).values()) {
             for (PartitionImage partition : topic.partitions()) {
-                soleIsrMemberOfAny |= partition.isr().equals(List.of(context.self().brokerId()));
+                soleIsrMemberOfAny |= isSoleIsrMember(partition);
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());
                 if (partition.replicas().contains(context.self().brokerId())
-                        && mayHaveLostRecords(name, topic.id(), partition, losses)) {
+                        && mayHaveLostRecords(
+                                new PartitionName(name, topic.id()), image, formerEnds, losses)) {
                     suspects.add(new TopicIdPartition(topic.id(), partition.partition()));
                 }
             }
@@ -277,7 +282,83 @@ public final class DiskPartitionStore implements PartitionStore {
                     "the journal was corrupt or truncated, so partitions without another in-sync replica may lack their last records");
         }
         LossNotes.append(directory, context.clock().millis(), losses);
+        directory.formerEnds().replace(formerEnds);
         return suspects;
+    }
+
+    /**
+     * The former end offsets of the logs that are shorter now, and have no other in-sync replica.
+     * The checkpoints lag by a second, so the committed offsets of groups count too, but only for a
+     * log with another sign of a loss. Any client can commit an offset that no record had. A log
+     * that could not be opened yet counts as empty.
+     */
+    private Map<PartitionName, Long> formerEnds(MetadataImage image) {
+        Set<TopicPartition> unused = new HashSet<>();
+        directory.withoutFiles().forEach(empty -> unused.add(empty.topicPartition()));
+        List<PartitionName> doubtful = new ArrayList<>();
+        Map<TopicPartition, Long> known = new HashMap<>();
+        for (TopicImage topic : image.topicsByName().values()) {
+            for (PartitionImage partition : topic.partitions()) {
+                var name = new TopicPartition(topic.name(), partition.partition());
+                var id = new PartitionName(name, topic.id());
+                if (!isSoleIsrMember(partition)) {
+                    continue;
+                }
+                Recovered found = recovered.get(name);
+                long end =
+                        Math.max(
+                                directory.guaranteedOffset(name, topic.id()),
+                                directory.formerEnds().of(id));
+                boolean mayBeShorter =
+                        logEndOffset(name) < end
+                                || directory.hadCorruptJournal()
+                                || (found == null ? !unused.contains(name) : mayLackItsEnd(found));
+                if (mayBeShorter && !isKept(id)) {
+                    doubtful.add(id);
+                    known.put(name, Math.max(end, logEndOffset(name)));
+                }
+            }
+        }
+        List<PartitionLog> offsetLogs =
+                recovered.values().stream()
+                        .map(Recovered::log)
+                        .filter(log ->
+                                log.topicPartition()
+                                        .topic()
+                                        .equals(InternalTopics.CONSUMER_OFFSETS))
+                        .toList();
+        Map<TopicPartition, Long> raised = new CommittedOffsetScan(known).run(offsetLogs);
+        Map<PartitionName, Long> ends = new HashMap<>();
+        for (PartitionName id : doubtful) {
+            long end = raised.getOrDefault(id.topicPartition(), 0L);
+            if (logEndOffset(id.topicPartition()) < end) {
+                ends.put(id, end);
+            }
+        }
+        return ends;
+    }
+
+    private static boolean mayLackItsEnd(Recovered found) {
+        return found.log.isCorrupt()
+                || found.report.cutBytes() > 0
+                || (found.log.logEndOffset() == 0 && !found.report.clean());
+    }
+
+    private boolean isSoleIsrMember(PartitionImage partition) {
+        return partition.isr().equals(List.of(context.self().brokerId()));
+    }
+
+    /** Whether the replica has no log yet, and gets one from a kept directory. */
+    private boolean isKept(PartitionName id) {
+        return !recovered.containsKey(id.topicPartition())
+                && directory
+                        .kept()
+                        .has(new TopicIdPartition(id.topicId(), id.topicPartition().partition()));
+    }
+
+    private long logEndOffset(TopicPartition name) {
+        Recovered found = recovered.get(name);
+        return found == null ? 0 : found.log.logEndOffset();
     }
 
     /**
@@ -285,17 +366,22 @@ public final class DiskPartitionStore implements PartitionStore {
      * losses} unless another in-sync replica has the missing records.
      */
     private boolean mayHaveLostRecords(
-            TopicPartition name, TopicId id, PartitionImage partition, List<String> losses) {
+            PartitionName id,
+            MetadataImage image,
+            Map<PartitionName, Long> formerEnds,
+            List<String> losses) {
+        TopicPartition name = id.topicPartition();
         if (failed.containsKey(name)) {
             return true;
         }
         Recovered found = recovered.get(name);
-        if (found == null && directory.kept().has(new TopicIdPartition(id, name.partition()))) {
+        if (isKept(id)) {
             return directory.hadCorruptJournal();
         }
-        long guaranteedOffset = directory.guaranteedOffset(name, id);
-        long logEndOffset = found == null ? 0 : found.log.logEndOffset();
-        boolean soleIsrMember = partition.isr().equals(List.of(context.self().brokerId()));
+        long guaranteedOffset =
+                formerEnds.getOrDefault(id, directory.guaranteedOffset(name, id.topicId()));
+        long logEndOffset = logEndOffset(name);
+        boolean soleIsrMember = isSoleIsrMember(image.partition(name).orElseThrow());
         if (logEndOffset < guaranteedOffset) {
             LOG.warn(
                     "the log of {} ends at offset {}, but previously held all records below offset {}: this replica does not count as in sync",
@@ -303,13 +389,7 @@ public final class DiskPartitionStore implements PartitionStore {
                     logEndOffset,
                     guaranteedOffset);
             if (soleIsrMember) {
-                losses.add(
-                        "the log of "
-                                + name
-                                + " ended at offset "
-                                + logEndOffset
-                                + " instead of "
-                                + guaranteedOffset);
+                losses.add(describeLoss(image, id, logEndOffset, guaranteedOffset));
             }
         } else if (soleIsrMember && found != null && found.report.cutEmptiedSegment()) {
             losses.add(
@@ -320,6 +400,20 @@ public final class DiskPartitionStore implements PartitionStore {
                             + "; it contained fsynced records only if a file system repair has emptied it");
         }
         return logEndOffset < guaranteedOffset || directory.hadCorruptJournal();
+    }
+
+    private String describeLoss(MetadataImage image, PartitionName id, long end, long formerEnd) {
+        TopicPartition name = id.topicPartition();
+        long from = Math.max(end, directory.formerStartOffset(id));
+        long storedEnd = image.remote().of(id.topicId(), name.partition()).end();
+        String text = "the log of " + name + " ended at offset " + end + " instead of " + formerEnd;
+        if (from >= formerEnd) {
+            return text + ", but its records were already deleted";
+        }
+        return text
+                + ", so this broker has lost "
+                + ReplicaRepair.describe(List.of(new OffsetGap(from, formerEnd)))
+                + (storedEnd > from ? "; the remote store has the offsets below " + storedEnd : "");
     }
 
     @Override
@@ -481,6 +575,7 @@ public final class DiskPartitionStore implements PartitionStore {
             TopicSettings settings,
             PartitionLog log,
             ProducerStates producers) {
+        directory.formerEnds().applyTo(log);
         Partition partition =
                 new Partition(
                         name,

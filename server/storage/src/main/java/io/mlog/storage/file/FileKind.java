@@ -21,7 +21,8 @@ public enum FileKind {
     REMOTE_CLAIM(20),
     KEPT_STATE(21),
     DEFERRED_LOGS(22),
-    TRUSTED_TIME(23);
+    TRUSTED_TIME(23),
+    FORMER_ENDS(30);
 
     private final short id;
 

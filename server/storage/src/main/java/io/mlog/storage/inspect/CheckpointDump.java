@@ -65,6 +65,7 @@ final class CheckpointDump {
             case BOOT_EPOCH -> "boot epoch";
             case RECOVERY_POINTS -> "recovery points";
             case HIGH_WATERMARKS -> "high watermarks";
+            case FORMER_ENDS -> "former end offsets";
             case STOP_MARKER -> "stop marker";
             case PARTITION_METADATA -> "partition metadata";
             case LEADER_EPOCHS -> "leader epochs";
@@ -90,6 +91,7 @@ final class CheckpointDump {
             case BOOT_EPOCH, STOP_MARKER, SYNCED_MARK -> bootEpoch(file, kind);
             case RECOVERY_POINTS -> RecoveryPointsFile.decode(body).forEach(this::recoveryPoint);
             case HIGH_WATERMARKS -> HighWatermarksFile.decode(body).forEach(this::highWatermark);
+            case FORMER_ENDS -> HighWatermarksFile.decode(body).forEach(this::formerEnd);
             case PARTITION_METADATA ->
                     sink.accept(partition("partition", PartitionName.take(body)));
             case LEADER_EPOCHS -> leaderEpochs(LeaderEpochs.decode(body));
@@ -232,6 +234,10 @@ final class CheckpointDump {
 
     private void highWatermark(PartitionName name, long highWatermark) {
         sink.accept(partition("highWatermark", name, "highWatermark", highWatermark));
+    }
+
+    private void formerEnd(PartitionName name, long endOffset) {
+        sink.accept(partition("formerEnd", name, "endOffset", endOffset));
     }
 
     private void cleanerOffset(PartitionName name, CleanerOffset cleaned) {

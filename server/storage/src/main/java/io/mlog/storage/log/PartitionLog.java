@@ -65,6 +65,7 @@ public final class PartitionLog {
     private final ProducerBase producerBase;
     private final LogLifecycle lifecycle;
     private @Nullable LogRepair repair; // guarded by this
+    private volatile long formerEndOffset;
 
     public PartitionLog(
             LogContext context,
@@ -470,6 +471,19 @@ public final class PartitionLog {
     /** The offset that the next record will get. */
     public long logEndOffset() {
         return log.endOffset();
+    }
+
+    /**
+     * Where the log ended before it lost its last records; 0 if no loss is pending. A leader must
+     * not assign the offsets below it again.
+     */
+    public long formerEndOffset() {
+        return formerEndOffset;
+    }
+
+    /** Sets {@link #formerEndOffset()}. Any thread; does not block. */
+    public void formerEndOffset(long offset) {
+        formerEndOffset = offset;
     }
 
     /** The first offset that is not yet durable on this disk, in the segments or in the journal. */

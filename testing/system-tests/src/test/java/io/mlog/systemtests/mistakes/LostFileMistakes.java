@@ -12,9 +12,12 @@ import io.mlog.systemtests.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,20 +86,47 @@ abstract class LostFileMistakes {
     }
 
     @Test
-    void aDeletedPartitionDirectoryIsReported() throws Exception {
+    void aDeletedPartitionDirectoryIsReportedAndAGroupSkipsNothing() throws Exception {
         try (TestBroker broker = TestBroker.in(directory).flag("--create-topics", "orders,audit")) {
             broker.start();
             Workload workload = new Workload(broker.address());
             workload.write("orders", 0, 10);
             workload.write("audit", 0, 10);
+            assertThat(consumeUpTo(broker, 9)).hasSize(10);
             broker.stop();
             Folders.delete(broker.dataDir().resolve("orders-0"));
 
             broker.start();
 
             workload.assertHas("audit", 10);
-            acknowledgeLoss(broker, "orders-0 ended at offset 0 instead of 10");
+            workload.write("orders", 0, 15);
+            workload.assertHas("orders", 15);
+            assertThat(consumeUpTo(broker, 24)).hasSize(15).startsWith(10L);
+            acknowledgeLoss(
+                    broker,
+                    "orders-0 ended at offset 0 instead of 10, so this broker has lost offsets 0 to 9");
         }
+    }
+
+    /** The offsets that a group reads and commits. */
+    private static List<Long> consumeUpTo(TestBroker broker, long lastOffset) throws Exception {
+        List<Long> offsets = new ArrayList<>();
+        try (var consumer =
+                KafkaClients.consumer(
+                        broker.address(),
+                        Map.of("group.id", "billing", "auto.offset.reset", "earliest"))) {
+            consumer.assign(List.of(new TopicPartition("orders", 0)));
+            Await.until(
+                    Duration.ofSeconds(60),
+                    "offset " + lastOffset,
+                    () -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(record -> offsets.add(record.offset()));
+                        return offsets.contains(lastOffset);
+                    });
+            consumer.commitSync();
+        }
+        return offsets;
     }
 
     @Test
