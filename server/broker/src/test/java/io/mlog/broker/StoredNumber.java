@@ -89,9 +89,10 @@ enum StoredNumber {
         @Override
         boolean write(int port, Uuid topicId, int number) throws IOException {
             findCoordinator(port, 2, KEY + ":" + topicId + ":0");
+            // The coordinator chooses the first state epoch, and a reset must exceed it.
             var partition =
                     new InitializeShareGroupStateRequestData.PartitionData()
-                            .setStateEpoch(number)
+                            .setStateEpoch(Integer.MAX_VALUE / 2 + number)
                             .setStartOffset(number);
             var topic =
                     new InitializeShareGroupStateRequestData.InitializeStateData()

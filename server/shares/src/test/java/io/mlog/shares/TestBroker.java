@@ -55,6 +55,7 @@ public final class TestBroker {
     /** While it is incomplete, this broker lags behind the metadata log. */
     public CompletableFuture<Boolean> caughtUp = CompletableFuture.completedFuture(true);
 
+    private int level = 1;
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     public TestBroker(int id) {
@@ -134,6 +135,11 @@ public final class TestBroker {
         publish();
     }
 
+    public void raiseLevel(int newLevel) {
+        level = newLevel;
+        publish();
+    }
+
     private void publish() {
         Map<TopicId, String> names = new HashMap<>();
         topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
@@ -142,7 +148,7 @@ public final class TestBroker {
                 new MetadataImage(
                         index,
                         index,
-                        1,
+                        level,
                         "c",
                         topics,
                         names,

@@ -445,7 +445,10 @@ final class RecordStates implements StateWrites.Listener {
         UNKNOWN
     }
 
-    /** Completes on the owner. The state epoch is no proof, because a new group repeats it. */
+    /**
+     * Completes on the owner. Before metadata version 13 the state epoch is no proof, because a
+     * reset can keep it and a new group repeats it.
+     */
     CompletableFuture<Validity> compareWithStore() {
         locks.sweep();
         long startOffset = writes.storedStartOffset();
@@ -457,8 +460,11 @@ final class RecordStates implements StateWrites.Listener {
                             if (failure != null) {
                                 return Validity.UNKNOWN;
                             }
+                            // Only a write in flight explains a higher start offset.
                             if (stored.stateEpoch() != stateEpoch
-                                    || stored.startOffset() < startOffset) {
+                                    || stored.startOffset() < startOffset
+                                    || (writes.isIdle()
+                                            && stored.startOffset() > writes.storedStartOffset())) {
                                 return Validity.OUTDATED;
                             }
                             return matchesLastWrite.test(stored)

@@ -4,7 +4,9 @@ import io.mlog.services.runtime.Retry;
 import io.mlog.services.runtime.Timer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,6 +20,7 @@ import org.apache.kafka.server.share.persister.PartitionErrorData;
 import org.apache.kafka.server.share.persister.PartitionFactory;
 import org.apache.kafka.server.share.persister.PartitionIdData;
 import org.apache.kafka.server.share.persister.PartitionInfoData;
+import org.apache.kafka.server.share.persister.PartitionStateData;
 import org.apache.kafka.server.share.persister.PartitionStateSummaryData;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryParameters;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryResult;
@@ -49,16 +52,34 @@ public final class GroupPersister extends NoOpStatePersister {
     @Override
     public CompletableFuture<InitializeShareGroupStateResult> initializeState(
             InitializeShareGroupStateParameters request) {
+        Map<StateKey, Integer> epochs = new ConcurrentHashMap<>();
         return forEach(
                         request.groupTopicPartitionData(),
-                        (key, first) ->
-                                client.initialize(key, first.stateEpoch(), first.startOffset())
+                        (key, wanted) ->
+                                epochOf(key, wanted, epochs)
+                                        .thenCompose(epoch ->
+                                                client.initialize(key, epoch, wanted.startOffset()))
                                         .thenApply(_ -> succeeded(key)),
                         GroupPersister::failed)
                 .thenApply(topics ->
                         new InitializeShareGroupStateResult.Builder()
                                 .setTopicsData(topics)
                                 .build());
+    }
+
+    /** The state epoch to request. {@code chosen} keeps it for the retries. */
+    private CompletableFuture<Integer> epochOf(
+            StateKey key, PartitionStateData wanted, Map<StateKey, Integer> chosen) {
+        if (wanted.startOffset() < 0 || chosen.containsKey(key)) {
+            return CompletableFuture.completedFuture(chosen.getOrDefault(key, wanted.stateEpoch()));
+        }
+        return client.summary(key)
+                .thenApply(stored ->
+                        chosen.computeIfAbsent(
+                                key,
+                                _ ->
+                                        StateEpochs.ofReset(
+                                                stored.stateEpoch(), wanted.stateEpoch())));
     }
 
     @Override

@@ -94,6 +94,10 @@ public final class StateCoordinator {
         return started.getNow(null);
     }
 
+    StateEpochs epochs() {
+        return new StateEpochs(broker);
+    }
+
     StateLedger ledger() {
         return ledger;
     }

@@ -70,6 +70,7 @@ final class StateLedger {
 
         private final ArrayDeque<Ranges> entries = new ArrayDeque<>(2);
         private long startOffset = -1;
+        private int stateEpoch = -1;
         private boolean kept;
 
         /** An upper bound: the coordinator merges ranges that overlap or touch. */
@@ -124,7 +125,8 @@ final class StateLedger {
         }
         remove(key);
         if (value instanceof ShareSnapshotValue all) {
-            add(key, all.startOffset(), of(all.stateBatches(), each -> each.lastOffset()));
+            Ranges ranges = of(all.stateBatches(), each -> each.lastOffset());
+            add(key, all.startOffset(), ranges).stateEpoch = all.stateEpoch();
         }
     }
 
@@ -132,7 +134,7 @@ final class StateLedger {
         return new Ranges(batches.stream().mapToLong(lastOffset).max().orElse(-1), batches.size());
     }
 
-    private void add(StateKey key, long startOffset, Ranges ranges) {
+    private Account add(StateKey key, long startOffset, Ranges ranges) {
         Account account = accounts.get(key);
         if (account == null) {
             account = new Account();
@@ -143,6 +145,7 @@ final class StateLedger {
         long before = account.bytes();
         account.add(startOffset, ranges);
         count(account.kept ? 0 : account.bytes() - before);
+        return account;
     }
 
     private void remove(StateKey key) {
@@ -215,10 +218,16 @@ final class StateLedger {
         return unread.contains(key);
     }
 
-    /** Whether a leader has stored a start offset for the key. */
-    synchronized boolean isInUse(StateKey key) {
+    /** The key's start offset; -1 if it has none. */
+    synchronized long startOffset(StateKey key) {
         Account account = accounts.get(key);
-        return account != null && account.startOffset >= 0;
+        return account == null ? -1 : account.startOffset;
+    }
+
+    /** The key's state epoch; -1 if it has none. */
+    synchronized int stateEpoch(StateKey key) {
+        Account account = accounts.get(key);
+        return account == null ? -1 : account.stateEpoch;
     }
 
     /** Limits only requests that have bypassed the group coordinator's admission. */

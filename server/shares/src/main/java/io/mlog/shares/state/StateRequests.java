@@ -7,6 +7,8 @@ import io.mlog.services.memory.MemoryKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
@@ -82,10 +84,7 @@ public final class StateRequests {
         };
     }
 
-    /**
-     * Kafka logs an error for a read of a missing key, which any fetch can cause. A summary shows
-     * silently whether this broker has loaded the key's partition.
-     */
+    /** Kafka logs an error for a read of a missing key, which any fetch can cause. */
     private CompletableFuture<ReadShareGroupStateResponseData> read(
             ShareCoordinator service, ReadShareGroupStateRequestData request) {
         if (request.topics().size() != 1 || request.topics().getFirst().partitions().size() != 1) {
@@ -101,18 +100,11 @@ public final class StateRequests {
             coordinator.ledger().setUnread(key, false);
             return service.readState(null, request);
         }
-        return service.readStateSummary(null, key.summaryRequest())
-                .thenCompose(summary -> {
-                    var found = summary.results().getFirst().partitions().getFirst();
-                    // Without this, the partition could finish loading before the second read.
-                    if (found.errorCode() != Errors.NONE.code()) {
-                        return CompletableFuture.completedFuture(
-                                ReadShareGroupStateResponse.toErrorResponseData(
-                                        key.topicId(),
-                                        key.partition(),
-                                        Errors.forCode(found.errorCode()),
-                                        found.errorMessage()));
-                    }
+        return whenLoaded(
+                service,
+                key,
+                ReadShareGroupStateResponse::toErrorResponseData,
+                () -> {
                     if (!coordinator.ledger().contains(key)) {
                         throw new MlogException(
                                 ErrorCode.INVALID_REQUEST, "the state is not initialized");
@@ -122,11 +114,34 @@ public final class StateRequests {
                 });
     }
 
+    private interface ErrorResponse<R> {
+        R of(Uuid topicId, int partition, Errors error, String message);
+    }
+
     /**
-     * A new group can have the name and the state epoch of a deleted one. A write before the first
-     * read comes from a leader with the deleted group's state, and would make the new group skip
-     * records.
+     * Continues once the ledger is complete for the key. A summary shows silently whether this
+     * broker has loaded the key's partition, and waits until the earlier records are committed.
      */
+    private static <R> CompletableFuture<R> whenLoaded(
+            ShareCoordinator service,
+            StateKey key,
+            ErrorResponse<R> failed,
+            Supplier<CompletableFuture<R>> next) {
+        return service.readStateSummary(null, key.summaryRequest())
+                .thenCompose(summary -> {
+                    var found = summary.results().getFirst().partitions().getFirst();
+                    Errors error = Errors.forCode(found.errorCode());
+                    return error == Errors.NONE
+                            ? next.get()
+                            : CompletableFuture.completedFuture(
+                                    failed.of(
+                                            key.topicId(),
+                                            key.partition(),
+                                            error,
+                                            found.errorMessage()));
+                });
+    }
+
     private CompletableFuture<WriteShareGroupStateResponseData> write(
             ShareCoordinator service, WriteShareGroupStateRequestData write) {
         requireOne(write.topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
@@ -134,46 +149,108 @@ public final class StateRequests {
             for (var partition : topic.partitions()) {
                 StateKey key =
                         new StateKey(write.groupId(), topic.topicId(), partition.partition());
-                if (coordinator.ledger().isUnread(key)) {
-                    return CompletableFuture.completedFuture(
-                            WriteShareGroupStateResponse.toErrorResponseData(
-                                    key.topicId(),
-                                    key.partition(),
-                                    Errors.FENCED_STATE_EPOCH,
-                                    "the group was deleted and created again"));
+                if (key.group().isEmpty() || isCurrent(key, partition.stateEpoch())) {
+                    return writeIfItFits(service, key, write, partition);
                 }
-                if (!coordinator.ledger().admits(key, partition)) {
-                    throw noMemory("the acknowledgement");
-                }
+                return whenLoaded(
+                        service,
+                        key,
+                        WriteShareGroupStateResponse::toErrorResponseData,
+                        () ->
+                                isCurrent(key, partition.stateEpoch())
+                                        ? writeIfItFits(service, key, write, partition)
+                                        : CompletableFuture.completedFuture(fenced(key)));
             }
         }
         return service.writeState(null, write);
     }
 
     /**
-     * A repeated or delayed first initialization must not erase what a group has acknowledged
-     * since. Resetting offsets names a start offset, and deleting them removes the key.
+     * A leader with the state of a deleted group would make a new group of that name skip records.
+     * Kafka fences only lower epochs. Without a {@linkplain StateEpochs unique epoch}, such a
+     * leader is recognized only by a write before the new group's first read.
      */
+    private boolean isCurrent(StateKey key, int stateEpoch) {
+        return coordinator.ledger().stateEpoch(key) == stateEpoch
+                && !coordinator.ledger().isUnread(key);
+    }
+
+    private CompletableFuture<WriteShareGroupStateResponseData> writeIfItFits(
+            ShareCoordinator service,
+            StateKey key,
+            WriteShareGroupStateRequestData write,
+            WriteShareGroupStateRequestData.PartitionData partition) {
+        if (!coordinator.ledger().admits(key, partition)) {
+            throw noMemory("the acknowledgement");
+        }
+        return service.writeState(null, write);
+    }
+
+    private static WriteShareGroupStateResponseData fenced(StateKey key) {
+        return WriteShareGroupStateResponse.toErrorResponseData(
+                key.topicId(),
+                key.partition(),
+                Errors.FENCED_STATE_EPOCH,
+                "the group's state was reset or deleted since the leader read it");
+    }
+
     private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
             ShareCoordinator service, InitializeShareGroupStateRequestData request) {
         requireOne(request.topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
         for (var topic : request.topics()) {
-            for (var first : topic.partitions()) {
-                StateKey key = new StateKey(request.groupId(), topic.topicId(), first.partition());
-                if (first.startOffset() < 0 && coordinator.ledger().isInUse(key)) {
-                    return CompletableFuture.completedFuture(initialized(key));
-                }
-                if (!coordinator.ledger().admitsKey(key)) {
-                    throw noMemory("the new partition of a share group");
-                }
-                if (!coordinator.ledger().contains(key)) {
-                    coordinator.ledger().setUnread(key, true);
-                    return service.initializeState(null, request)
-                            .whenComplete((_, _) -> forgetIfAbsent(key));
+            for (var wanted : topic.partitions()) {
+                StateKey key = new StateKey(request.groupId(), topic.topicId(), wanted.partition());
+                if (!key.group().isEmpty()) {
+                    return whenLoaded(
+                            service,
+                            key,
+                            InitializeShareGroupStateResponse::toErrorResponseData,
+                            () -> initialize(service, key, request, wanted));
                 }
             }
         }
         return service.initializeState(null, request);
+    }
+
+    private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
+            ShareCoordinator service,
+            StateKey key,
+            InitializeShareGroupStateRequestData request,
+            InitializeShareGroupStateRequestData.PartitionData wanted) {
+        StateLedger ledger = coordinator.ledger();
+        if (isRepeated(key, wanted)) {
+            // The first attempt may not be committed yet.
+            return whenLoaded(
+                    service,
+                    key,
+                    InitializeShareGroupStateResponse::toErrorResponseData,
+                    () -> CompletableFuture.completedFuture(initialized(key)));
+        }
+        if (!ledger.admitsKey(key)) {
+            throw noMemory("the new partition of a share group");
+        }
+        if (!StateEpochs.isUnique(ledger.stateEpoch(key))) {
+            wanted.setStateEpoch(coordinator.epochs().first(key, wanted.stateEpoch()));
+        }
+        if (ledger.contains(key) || StateEpochs.isUnique(wanted.stateEpoch())) {
+            return service.initializeState(null, request);
+        }
+        ledger.setUnread(key, true);
+        return service.initializeState(null, request).whenComplete((_, _) -> forgetIfAbsent(key));
+    }
+
+    /**
+     * A repeated or delayed initialization must not erase what a group has acknowledged since.
+     * Resetting offsets names a start offset, and deleting them removes the key.
+     */
+    private boolean isRepeated(
+            StateKey key, InitializeShareGroupStateRequestData.PartitionData wanted) {
+        int storedEpoch = coordinator.ledger().stateEpoch(key);
+        long storedOffset = coordinator.ledger().startOffset(key);
+        return (wanted.startOffset() < 0 && storedOffset >= 0)
+                || (StateEpochs.isUnique(storedEpoch)
+                        && wanted.stateEpoch() <= storedEpoch
+                        && wanted.startOffset() == storedOffset);
     }
 
     private void forgetIfAbsent(StateKey key) {

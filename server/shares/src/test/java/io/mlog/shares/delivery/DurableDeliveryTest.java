@@ -265,6 +265,17 @@ class DurableDeliveryTest extends DeliveryScene {
         assertThat(fetch.start("b").result).isEqualTo("2-4");
     }
 
+    @Test
+    void theStatusShowsAResetThatHasKeptTheStateEpoch() {
+        log.append(5);
+        assertThat(status().backlog()).isEqualTo(5);
+
+        stored.startOffset = 3;
+
+        assertThat(status().startOffset()).isEqualTo(3);
+        assertThat(status().backlog()).isEqualTo(2);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"prompt", "slow", "failing"})
     void aNewGroupWithTheNameAndStateEpochOfADeletedOneSkipsNoRecord(String check) {

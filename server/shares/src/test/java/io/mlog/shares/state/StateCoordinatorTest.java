@@ -3,6 +3,7 @@ package io.mlog.shares.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.LogLines;
 import io.mlog.fixtures.ManualTimer;
@@ -280,6 +281,71 @@ class StateCoordinatorTest implements StateLogs {
         assertThat(stored(KEY)).isEqualTo("0:");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0})
+    void aWriteForADeletedGroupDoesNotReachANewGroupAfterAFailover(long startOffset) {
+        broker.raiseLevel(MetadataLevel.NEWEST);
+        start();
+        int deletedEpoch = stateEpoch();
+        client.delete(KEY).join();
+        client.initialize(KEY, 1, startOffset).join();
+        long end = log.endOffset();
+        restart(20);
+        Await.eventually("the log is pruned", () -> log.startOffset() >= end);
+        restart(NEVER_MS);
+
+        int newEpoch = stateEpoch();
+        assertThat(errorOf(writeAt(deletedEpoch, 5))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+        assertThat(stored(KEY)).isEqualTo(startOffset + ":");
+        // The write can also arrive after the new group's first read.
+        assertThat(errorOf(writeAt(deletedEpoch, 5))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+
+        writeAt(newEpoch, 2).join();
+        assertThat(stored(KEY)).isEqualTo("2:");
+    }
+
+    @Test
+    void aHigherStateEpochIsFencedTooBecauseEpochsWrapAround() {
+        broker.raiseLevel(MetadataLevel.NEWEST);
+        start();
+
+        assertThat(errorOf(writeAt(stateEpoch() + 1, 5))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+    }
+
+    /** The group coordinator sends the same epoch until a member joins or leaves. */
+    @Test
+    void everyResetFencesTheLeaderButItsRetryKeepsTheProgress() {
+        start();
+        broker.raiseLevel(MetadataLevel.NEWEST);
+        for (long startOffset : List.of(7L, 7L, 3L)) {
+            int before = stateEpoch();
+            assertThat(initialize(1, startOffset).join()).allMatch(each -> each.errorCode() == 0);
+            assertThat(errorOf(writeAt(before, 9))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+            assertThat(stored(KEY)).isEqualTo(startOffset + ":");
+        }
+        int epoch = stateEpoch();
+        client.initialize(KEY, epoch, 3).join();
+        client.initialize(KEY, 1, 3).join();
+        assertThat(stateEpoch()).isEqualTo(epoch);
+
+        writeAt(epoch, 4).join();
+        client.initialize(KEY, 1, -1).join();
+        assertThat(errorOf(client.initialize(KEY, epoch - 1, 7)))
+                .isEqualTo(Errors.FENCED_STATE_EPOCH);
+        assertThat(stored(KEY)).isEqualTo("4:");
+    }
+
+    /** Release 0.4.0 could not reset a group whose state epoch is above the group epoch. */
+    @Test
+    void aHeldMetadataVersionKeepsTheGroupEpochAsTheStateEpoch() {
+        broker.raiseLevel(12);
+        start();
+
+        initialize(1, 7).join();
+
+        assertThat(stateEpoch()).isOne();
+    }
+
     @Test
     void aSummaryRepeatsTheStartOffsetAndTheCountOfTheLastWrite() {
         start();
@@ -500,10 +566,24 @@ class StateCoordinatorTest implements StateLogs {
                 .isZero();
     }
 
+    private int stateEpoch() {
+        return eventually(() -> client.summary(KEY)).stateEpoch();
+    }
+
+    private CompletableFuture<?> writeAt(int stateEpoch, long startOffset) {
+        return client.write(
+                KEY, new PartitionData().setStateEpoch(stateEpoch).setStartOffset(startOffset));
+    }
+
     private CompletableFuture<List<PartitionErrorData>> initialize(int partitions) {
+        return initialize(partitions, -1);
+    }
+
+    private CompletableFuture<List<PartitionErrorData>> initialize(
+            int partitions, long startOffset) {
         var all =
                 IntStream.range(0, partitions)
-                        .mapToObj(at -> PartitionFactory.newPartitionStateData(at, 1, -1))
+                        .mapToObj(at -> PartitionFactory.newPartitionStateData(at, 1, startOffset))
                         .toList();
         var request =
                 new GroupTopicPartitionData<>("g", List.of(new TopicData<>(KEY.topicId(), all)));

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -272,6 +273,47 @@ final class FailedJobsTest {
     }
 
     @Test
+    void aResetOrADeletionOfOffsetsIsShownAtOnce() throws Exception {
+        mlog("queue create moved").ok();
+        TopicPartition jobs = new TopicPartition("moved", 0);
+        IntStream.range(0, 4).forEach(_ -> admin.produce(jobs, NewRecord.of("job")));
+        finish("moved", "moved", 4, ShareAcknowledge.Action.ACCEPT);
+        IntStream.range(0, 6).forEach(_ -> admin.produce(jobs, NewRecord.of("job")));
+        var partition = new org.apache.kafka.common.TopicPartition("moved", 0);
+
+        try (Admin kafka = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
+            for (long offset : List.of(7L, 9L, 2L, 2L, 10L, 0L)) {
+                kafka.alterShareGroupOffsets("moved", Map.of(partition, offset)).all().get();
+                assertProgress(kafka, "moved", offset, 10 - offset);
+            }
+            mlog("group seek moved --topic moved --end --yes").ok();
+            assertProgress(kafka, "moved", 10, 0);
+
+            kafka.deleteShareGroupOffsets("moved", Set.of("moved")).all().get();
+            assertThat(admin.inspect().lag("moved").lags()).isEmpty();
+            kafka.alterShareGroupOffsets("moved", Map.of(partition, 3L)).all().get();
+            assertProgress(kafka, "moved", 3, 7);
+        }
+    }
+
+    /** For a group that reads one partition, of the topic with the group's name. */
+    private void assertProgress(Admin kafka, String group, long startOffset, long backlog)
+            throws Exception {
+        assertThat(admin.inspect().lag(group).lags().values())
+                .extracting(lag -> lag.at().offset() + "+" + lag.records())
+                .containsExactly(startOffset + "+" + backlog);
+        assertThat(mlog("queue list").ok().out())
+                .containsPattern("%s +%s +0 +%d ".formatted(group, group, backlog));
+        var stored =
+                kafka.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                        .partitionsToOffsetInfo(group)
+                        .get();
+        assertThat(stored.values())
+                .extracting(info -> info.startOffset() + "+" + info.lag().orElseThrow())
+                .containsExactly(startOffset + "+" + backlog);
+    }
+
+    @Test
     void aQueueIsNamedByItsTopicOrItsGroup() throws Exception {
         mlog("queue create images --group resizers").ok();
 
@@ -388,6 +430,10 @@ final class FailedJobsTest {
                         Stream.of(jobs).map(NewRecord::of).toList(),
                         Acks.ALL)
                 .join();
+        finish(group, topic, jobs.length, ShareAcknowledge.Action.REJECT);
+    }
+
+    private void finish(String group, String topic, int jobs, ShareAcknowledge.Action action) {
         try (ShareConsumer worker =
                 ShareConsumer.connect(
                         ConnectionConfig.builder().addresses(broker.address()).build(),
@@ -398,10 +444,10 @@ final class FailedJobsTest {
                     LIMIT,
                     "the jobs",
                     () -> {
-                        all.addAll(worker.poll(Duration.ofMillis(200), jobs.length));
-                        return all.size() == jobs.length;
+                        all.addAll(worker.poll(Duration.ofMillis(200), jobs));
+                        return all.size() == jobs;
                     });
-            worker.acknowledge(all, ShareAcknowledge.Action.REJECT);
+            worker.acknowledge(all, action);
         }
     }
 
