@@ -74,13 +74,14 @@ record DeadLetterRecord(
 
     /**
      * Whether the record at the origin is the one that failed, unless this dead letter {@link
-     * #predates} the topic.
+     * #predates} the topic. A producer's clock can be ahead, so the timestamps decide only without
+     * a topic ID.
      */
     boolean isOf(FetchedRecord candidate) {
         return hasContent()
                 ? Objects.equals(record.key(), candidate.key())
                         && Objects.equals(record.value(), candidate.value())
-                : candidate.timestampMs() <= record.timestampMs();
+                : topicId.isPresent() || candidate.timestampMs() <= record.timestampMs();
     }
 
     /** Negative unless the text is a number from 0 to {@code max}. */

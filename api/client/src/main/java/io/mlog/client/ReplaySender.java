@@ -92,11 +92,7 @@ final class ReplaySender {
         if (original.isEmpty() && !letter.hasContent()) {
             problem.accept(
                     "the key and value were not copied, and the original in %s is %s"
-                            .formatted(
-                                    name,
-                                    letter.predates(topic.topicId())
-                                            ? "lost, because the topic was deleted and created again"
-                                            : "deleted or is newer than its dead letter"));
+                            .formatted(name, fateOfOriginal(letter, topic)));
             return Optional.empty();
         }
         FetchedRecord source = original.orElse(letter.record());
@@ -117,6 +113,15 @@ final class ReplaySender {
                         record,
                         headers.isEmpty(),
                         letter.isUnverifiable()));
+    }
+
+    private static String fateOfOriginal(DeadLetterRecord letter, DescribeTopic.Response topic) {
+        if (letter.predates(topic.topicId())) {
+            return "lost, because the topic was deleted and created again";
+        }
+        return letter.isUnverifiable()
+                ? "deleted or is newer than its dead letter"
+                : "deleted or unreadable";
     }
 
     private Optional<DescribeTopic.Response> describe(String topic) {

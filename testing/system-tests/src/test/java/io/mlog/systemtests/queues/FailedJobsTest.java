@@ -273,6 +273,20 @@ final class FailedJobsTest {
     }
 
     @Test
+    void aJobFromAClockThatIsAheadIsReplayedWithoutACopy() throws Exception {
+        mlog("config --group ahead --set errors.deadletterqueue.copy.record.enable=false").ok();
+        mlog("queue create ahead").ok();
+        TopicPartition jobs = new TopicPartition("ahead", 0);
+        OptionalLong inTwoMinutes = OptionalLong.of(System.currentTimeMillis() + 120_000);
+        admin.produce(jobs, new NewRecord(null, Bytes.utf8("job"), List.of(), inTwoMinutes));
+        finish("ahead", "ahead", 1, ShareAcknowledge.Action.REJECT);
+
+        assertThat(mlog("queue replay ahead --yes").ok().out()).contains("replayed 1 dead letter");
+
+        assertThat(admin.fetch(jobs, 1).orElseThrow().value()).isEqualTo(Bytes.utf8("job"));
+    }
+
+    @Test
     void aResetOrADeletionOfOffsetsIsShownAtOnce() throws Exception {
         mlog("queue create moved").ok();
         TopicPartition jobs = new TopicPartition("moved", 0);
