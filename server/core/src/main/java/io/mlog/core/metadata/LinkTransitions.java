@@ -95,6 +95,11 @@ final class LinkTransitions {
                         "abort the rollback of");
                 yield linked.promotedAt(linked.cutoverOffsets());
             }
+            case LinkStep.RecordReturned returned -> {
+                LevelDecider.require(image, MetadataLevel.RETURNED_OFFSETS);
+                require(state == PROMOTED, "record the returned offsets of");
+                yield linked.withReturnedOffsets(returned.offsets());
+            }
             case LinkStep.FinishRollback _ -> {
                 require(state == FENCED, "finish the rollback of");
                 yield linked.fenced(true);

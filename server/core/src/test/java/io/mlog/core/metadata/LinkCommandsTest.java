@@ -222,6 +222,23 @@ class LinkCommandsTest {
                 .contains("metadata version 12");
     }
 
+    @Test
+    void theReturnedOffsetsOutliveLaterRollbacksButNotANewCopy() {
+        LinkStep returned = new LinkStep.RecordReturned(ORDERS, List.of(15L));
+        assertThat(rejected(returned)).contains("because it is FOLLOWING");
+
+        play("cutover rollback abort");
+        done(returned);
+        play("rollback abort rollback finish");
+        assertThat(Stream.of(0, 1, 2).map(linked()::returnedOffset)).containsExactly(15L, 20L, 0L);
+        play("adopt");
+        assertThat(linked().returnedOffsets()).isEmpty();
+
+        cluster = Commands.clusterOf(3, MetadataLevel.RETURNED_OFFSETS - 1);
+        done(new LinkStep.Create(OLD), ADD, CUT_OVER);
+        assertThat(rejected(returned)).contains("metadata version 13");
+    }
+
     @ParameterizedTest
     @CsvSource({"fence, cutover", "failover, failover", "cutover rollback, rollback"})
     void nothingIsDeletedDuringAnUnfinishedOperation(String history, String command) {

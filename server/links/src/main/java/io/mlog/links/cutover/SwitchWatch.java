@@ -121,13 +121,14 @@ public final class SwitchWatch implements LinkTask {
                 return late;
             }
             long cutover = topic.linked().cutoverOffset(index);
+            long returned = topic.linked().returnedOffset(index);
             if (topic.linked().failedOver()) {
                 // Only the failover's abort markers lie between the copied records and the gap.
                 if (end.logEnd() > Math.max(0, cutover - RemoteLog.GAP_OFFSETS)) {
                     late.add("%s up to offset %s".formatted(name, end.logEnd() - 1));
                 }
-            } else if (end.logEnd() > cutover) {
-                late.add("%s offsets %s to %s".formatted(name, cutover, end.logEnd() - 1));
+            } else if (end.logEnd() > returned) {
+                late.add("%s offsets %s to %s".formatted(name, returned, end.logEnd() - 1));
             }
         }
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mlog.core.metadata.command.LinkStep;
 import io.mlog.core.metadata.image.LinkState;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.links.cutover.MovingTopic;
 import io.mlog.links.cutover.SourceEnds;
@@ -148,14 +149,7 @@ final class KafkaRollback implements Rollback.Steps {
 
     @Override
     public void run(SwitchJob job) {
-        progressed =
-                name -> {
-                    job.check();
-                    job.progressed();
-                    job.status(
-                            "%s is returned up to offset %d"
-                                    .formatted(name, requireNonNull(replays.get(name)).position()));
-                };
+        reportProgress(job);
         inDoubt = !MovingTopic.in(LinkState.FENCED, topics.all()).isEmpty();
         job.retry(() -> compareLogs(true));
         requireNeeds(job);
@@ -170,6 +164,17 @@ final class KafkaRollback implements Rollback.Steps {
         topics.commit(job, topic -> new LinkStep.FinishRollback(topic.id()));
         job.note(
                 "copied the group offsets: restart the clients with the source's address, because running clients reject its lower leader epochs");
+    }
+
+    private void reportProgress(SwitchJob job) {
+        progressed =
+                name -> {
+                    job.check();
+                    job.progressed();
+                    job.status(
+                            "%s is returned up to offset %d"
+                                    .formatted(name, requireNonNull(replays.get(name)).position()));
+                };
     }
 
     private void requireNeeds(SwitchJob job) {
@@ -231,9 +236,58 @@ final class KafkaRollback implements Rollback.Steps {
     @Override
     public List<String> blockSource(SwitchJob job) {
         job.retry(() -> fence.apply(topics.link(), topics.names()));
-        job.note(
-                "fenced the source; records that were already returned stay there, and 'mlog why cluster' reports them as writes after the cutover");
+        job.note("fenced the source; records that were already returned stay there");
         return List.of();
+    }
+
+    /** Records the returned offsets while Kafka's log still shows who has written them. */
+    @Override
+    public void aborted(SwitchJob job) {
+        if (topics.context().log().image().level() < MetadataLevel.RETURNED_OFFSETS) {
+            return;
+        }
+        reportProgress(job);
+        try {
+            job.retry(this::findReturned);
+            topics.commit(
+                    job,
+                    topic ->
+                            new LinkStep.RecordReturned(
+                                    topic.id(),
+                                    topic.partitions().stream()
+                                            .map(name -> replayOf(topic, name).returnedOffset())
+                                            .toList()));
+        } catch (MlogException failure) {
+            job.note(
+                    "the returned offsets could not be recorded, so 'mlog why cluster' reports them as writes after the cutover: "
+                            + failure.reason());
+        }
+    }
+
+    private void findReturned() {
+        Map<TopicPartition, SourceEnds.End> there = topics.sourceEnds();
+        Map<TopicPartition, Partition> here = topics.localEnds();
+        Leaders source = new SourceBrokers(topics.source());
+        for (MovingTopic topic : topics.all()) {
+            for (TopicPartition name : topic.partitions()) {
+                PartitionReplay replay = replayOf(topic, name);
+                long localEnd = here.containsKey(name) ? here.get(name).lastStableOffset() : 0;
+                long end = Math.min(logEnd(there, name), localEnd);
+                try {
+                    replay.begin(logEnd(there, name));
+                    while (replay.position() < end) {
+                        try (WorkMemory memory = topics.memory()) {
+                            replay.compare(source, end, true, memory);
+                        }
+                    }
+                } catch (MlogException failure) {
+                    // A conflict ends the returned offsets, and the next rollback reports it.
+                    if (failure.code() != ErrorCode.INVALID_REQUEST) {
+                        throw failure;
+                    }
+                }
+            }
+        }
     }
 
     /**
@@ -382,6 +436,7 @@ final class KafkaRollback implements Rollback.Steps {
                                 new LocalLeaders(topics.context()),
                                 name,
                                 topic.linked().cutoverOffset(name.partition()),
+                                topic.linked().returnedOffset(name.partition()),
                                 topic.isCompacted(),
                                 new Fillers(
                                         1

@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one partition's committed records since the cutover to Kafka, at the same offsets.
  *
- * <p>Kafka's log is the only stored position. Every attempt first compares what Kafka has after
- * {@link #position} with the local log, so it continues after a lost response or a controller
- * change, and stops if another writer has taken an offset. The batches are idempotent, and a
- * repeated batch has the same producer ID and sequence. {@link Fillers} does the same for markers.
- * One thread; every step reads one fetch.
+ * <p>Kafka's log is the stored position. Every attempt first compares what Kafka has after {@link
+ * #position} with the local log, so it continues after a lost response or a controller change, and
+ * stops if another writer has taken an offset. The batches are idempotent, and a repeated batch has
+ * the same producer ID and sequence. {@link Fillers} does the same for markers. One thread; every
+ * step reads one fetch.
+ *
+ * <p>Kafka's compaction, retention or DeleteRecords may have removed what an aborted rollback
+ * returned. Such offsets are accepted if the abort has recorded them, or if a returned batch
+ * follows them, because a rollback writes only after it has compared all earlier offsets.
  */
 final class PartitionReplay {
     private static final int MAX_FILLERS_PER_REQUEST = 500;
@@ -53,22 +57,32 @@ final class PartitionReplay {
     private final Map<Long, Long> filled = new HashMap<>();
 
     private long position;
+
+    /** Below this offset, whatever Kafka has removed is known to have come from a rollback. */
+    private long returnedOffset;
+
+    /** The offset after the last one that Kafka has removed, and that needs such evidence. */
+    private long removedEnd;
+
     private long producerId = BatchHeader.NO_PRODUCER_ID;
     private int sequence;
 
     /**
-     * {@code progressed} runs whenever the position has advanced, and may throw to end the step.
+     * @param returnedOffset as the last abort has recorded it, or else the cutover offset
+     * @param progressed runs whenever the position has advanced, and may throw to end the step
      */
     PartitionReplay(
             Leaders local,
             TopicPartition partition,
             long cutoverOffset,
+            long returnedOffset,
             boolean compacted,
             Fillers fillers,
             Runnable progressed) {
         this.local = local;
         this.partition = partition;
         this.cutoverOffset = cutoverOffset;
+        this.returnedOffset = returnedOffset;
         this.compacted = compacted;
         this.fillers = fillers;
         this.progressed = progressed;
@@ -125,6 +139,11 @@ final class PartitionReplay {
         return position;
     }
 
+    /** The end of the offsets that are known to be returned, also after a failed comparison. */
+    long returnedOffset() {
+        return returnedOffset;
+    }
+
     /** Begins an attempt, at the cutover offset again if Kafka has lost returned records. */
     void begin(long sourceEnd) {
         if (sourceEnd < cutoverOffset) {
@@ -133,8 +152,10 @@ final class PartitionReplay {
                     "%s ends at offset %d on the source, below its cutover offset %d: the source has lost records, so the topic cannot be rolled back"
                             .formatted(partition, sourceEnd, cutoverOffset));
         }
+        returnedOffset = Math.min(returnedOffset, sourceEnd);
         if (sourceEnd < position) {
             position = cutoverOffset;
+            removedEnd = 0;
             filled.clear();
             restartProducers();
         }
@@ -143,8 +164,8 @@ final class PartitionReplay {
     /**
      * Compares offsets below {@code end}, which both logs have reached.
      *
-     * @param resumed whether a rollback is under way. Only then are offsets that Kafka's retention
-     *     or compaction has removed taken for returned records.
+     * @param resumed whether a rollback is under way. Offsets that Kafka has removed then count as
+     *     returned without further evidence.
      */
     void compare(Leaders source, long end, boolean resumed, Room room) {
         if (filled.size() >= MAX_FILLED_KEYS) {
@@ -152,9 +173,10 @@ final class PartitionReplay {
         }
         long sourceStart = source.logStartOffset(partition);
         if (position < sourceStart) {
-            require(resumed, position);
+            long limit = Math.min(sourceStart, end);
+            removedBefore(limit, resumed);
             restartProducers();
-            advance(Math.min(sourceStart, end));
+            compared(limit, end);
             return;
         }
         long localStart = Math.max(position, local.logStartOffset(partition));
@@ -174,9 +196,35 @@ final class PartitionReplay {
                     .filter(batch ->
                             isReplayed(BatchHeader.producerId(batch, 0))
                                     && BatchHeader.lastOffset(batch, 0) < limit)
-                    .forEach(this::continueAfter);
-            advance(limit);
+                    .forEach(batch -> {
+                        // Compaction may have emptied the batch.
+                        returnedBefore(BatchHeader.lastOffset(batch, 0) + 1);
+                        continueAfter(batch);
+                    });
+            compared(limit, end);
         }
+    }
+
+    private void removedBefore(long offset, boolean resumed) {
+        if (resumed) {
+            returnedBefore(offset);
+        } else {
+            removedEnd = offset;
+        }
+    }
+
+    private void returnedBefore(long offset) {
+        returnedOffset = Math.max(returnedOffset, offset);
+    }
+
+    private void compared(long offset, long end) {
+        if (offset >= end && removedEnd > returnedOffset) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "offset %d of %s was written on the source since the cutover and was removed there, and no rollback is known to have written it: select other topics with --topics, or copy this topic back with MirrorMaker"
+                            .formatted(returnedOffset, partition));
+        }
+        advance(offset);
     }
 
     private void compare(
@@ -185,7 +233,7 @@ final class PartitionReplay {
         LogRecord other = there.next(limit);
         while (own != null || other != null) {
             if (own != null && (other == null || own.offset() < other.offset())) {
-                require(resumed, own.offset());
+                removedBefore(own.offset() + 1, resumed);
                 own = here.get();
             } else if (other != null) {
                 require(there.isMarker() || isReplayed(there.producerId()), other.offset());
@@ -204,6 +252,9 @@ final class PartitionReplay {
                                     own.headers());
                     require(!there.isMarker() && other.equals(expected), own.offset());
                     own = here.get();
+                }
+                if (isReplayed(there.producerId())) {
+                    returnedBefore(other.offset() + 1);
                 }
                 other = there.next(limit);
             }

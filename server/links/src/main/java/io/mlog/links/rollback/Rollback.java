@@ -55,6 +55,9 @@ public final class Rollback implements Switch {
          */
         List<String> blockSource(SwitchJob job);
 
+        /** Follows an abort that has reached the source. This cluster accepts writes again. */
+        default void aborted(SwitchJob job) {}
+
         @Override
         default void close() {}
     }
@@ -150,6 +153,11 @@ public final class Rollback implements Switch {
                                 .map(topic -> new LinkStep.AbortRollback(topic.id()))
                                 .toList()));
         job.note("this cluster accepts writes to %s again".formatted(listed(names(topics))));
+        if (!job.request().noFence()) {
+            try (Steps steps = steps(job.link(), names(topics), job.request())) {
+                steps.aborted(job);
+            }
+        }
     }
 
     private void blockSource(SwitchJob job, List<String> names) {

@@ -24,6 +24,7 @@ class PartitionReplayTest {
     private final MemoryLeader local = new MemoryLeader();
     private MemoryLeader kafka = kafkaAtTheCutover();
     private boolean compacted;
+    private long recorded = 1;
 
     PartitionReplayTest() {
         local.write("old");
@@ -148,7 +149,8 @@ class PartitionReplayTest {
     void theRecordsOfAnotherClustersRollbackAreAConflict() {
         MemoryLeader clone = new MemoryLeader();
         clone.write("old", "a", "other");
-        new PartitionReplay(clone, new TopicPartition("t", 0), 1, false, new Fillers(1), () -> {})
+        new PartitionReplay(
+                        clone, new TopicPartition("t", 0), 1, 1, false, new Fillers(1), () -> {})
                 .write(kafka, 3, 1000, Room.UNSHARED);
         assertThatThrownBy(() -> attempt(replay())).hasMessageContaining("offset 2 of t-0");
     }
@@ -161,18 +163,58 @@ class PartitionReplayTest {
     }
 
     @Test
-    void removedOffsetsOnKafkaAreAcceptedOnlyDuringARollback() {
+    void removedOffsetsOnKafkaAreAcceptedIfAReturnedBatchFollows() {
         attempt(replay());
         local.remove(14);
         kafka.remove(1);
-        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED))
-                .hasMessageContaining("offset 1 ");
-        attempt(replay());
+        kafka.remove(9);
+        compareAfterAnAbort();
         kafka.start = 5;
-        assertThatThrownBy(() -> replay().compare(kafka, 17, false, Room.UNSHARED))
-                .hasMessageContaining("offset 1 ");
+        compareAfterAnAbort();
+
+        local.write("h");
         attempt(replay());
-        assertThat(kafka.end).isEqualTo(17);
+        assertThat(kafka.records()).endsWith("15=g", "17=h");
+    }
+
+    @Test
+    void aLogThatKafkaHasEmptiedIsAcceptedDuringARollbackOrUpToTheRecordedOffset() {
+        attempt(replay());
+        kafka.start = 17;
+        assertThatThrownBy(this::compareAfterAnAbort).hasMessageContaining("offset 1 of t-0 was");
+
+        PartitionReplay aborted = replay();
+        attempt(aborted);
+        recorded = aborted.returnedOffset();
+        compareAfterAnAbort();
+
+        local.write("h");
+        kafka.write("foreign");
+        kafka.start = 18;
+        assertThatThrownBy(this::compareAfterAnAbort).hasMessageContaining("offset 17 of t-0 was");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 17})
+    void aForeignWriteAfterRemovedOffsetsIsAConflict(long recordedOffset) {
+        attempt(replay());
+        recorded = recordedOffset;
+        local.write("h", "i");
+        kafka.remove(1);
+        kafka.write("foreign");
+        kafka.marker(7, false);
+        assertThatThrownBy(this::compareAfterAnAbort).hasMessageContaining("taken offset 17 ");
+        PartitionReplay aborted = replay();
+        assertThatThrownBy(() -> attempt(aborted)).hasMessageContaining("taken offset 17 ");
+        assertThat(aborted.returnedOffset()).isEqualTo(17);
+
+        // A marker of another producer is no evidence of a rollback.
+        local.remove(17);
+        local.end = 17;
+        local.write("h");
+        local.marker(7, false);
+        kafka.remove(17);
+        assertThatThrownBy(this::compareAfterAnAbort).hasMessageContaining("offset 17 of t-0 was");
     }
 
     @Test
@@ -193,6 +235,14 @@ class PartitionReplayTest {
         assertThatThrownBy(() -> attempt(replay()))
                 .hasMessageContaining("Kafka cannot skip that many offsets");
         assertThat(kafka.end).isLessThan(18);
+    }
+
+    private void compareAfterAnAbort() {
+        PartitionReplay replay = replay();
+        replay.begin(kafka.end);
+        while (replay.position() < kafka.end) {
+            replay.compare(kafka, kafka.end, false, Room.UNSHARED);
+        }
     }
 
     private static MemoryLeader kafkaAtTheCutover() {
@@ -236,7 +286,13 @@ class PartitionReplayTest {
 
     private PartitionReplay replay(int stride) {
         return new PartitionReplay(
-                local, new TopicPartition("t", 0), 1, compacted, new Fillers(stride), () -> {});
+                local,
+                new TopicPartition("t", 0),
+                1,
+                recorded,
+                compacted,
+                new Fillers(stride),
+                () -> {});
     }
 
     /** A batch has room for two records. */

@@ -26,12 +26,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,6 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka behind a relay, as a source with a slow remote store, with fewer APIs, or of a vendor. */
 final class UnusualSourceTest {
@@ -217,6 +224,87 @@ final class UnusualSourceTest {
         rollBack(mlog).ok();
         assertThat(kafka.read(topic, READ_COMMITTED)).isEqualTo(mlog.read(topic, READ_COMMITTED));
         assertThat(mlog.mlog("link", "verify", topic).ok().out()).contains("3006 records");
+    }
+
+    @Test
+    void aSecondRollbackAcceptsReturnedRecordsThatKafkaHasCompacted() throws Exception {
+        kafka.createTopic(
+                topic,
+                1,
+                "cleanup.policy=compact",
+                "segment.ms=1",
+                "min.compaction.lag.ms=3600000",
+                "min.cleanable.dirty.ratio=0");
+        runCutover(mlog);
+        // Each record gets its own batch on Kafka, and a later timestamp begins a new segment.
+        for (int batch = 0; batch < 3; batch++) {
+            try (var producer = KafkaClients.producer(mlog.address(), Map.of())) {
+                byte[] key = "same".getBytes(UTF_8);
+                long timestampMs = System.currentTimeMillis() - 60_000 + batch * 1_000;
+                producer.send(new ProducerRecord<>(topic, 0, timestampMs, key, new byte[200_000]))
+                        .get();
+            }
+        }
+        abortARollbackAtItsFirstMarker("--no-fence");
+        var lag = new ConfigEntry("min.compaction.lag.ms", "0");
+        kafka.admin()
+                .incrementalAlterConfigs(
+                        Map.of(
+                                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                                List.of(new AlterConfigOp(lag, AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        Await.until(
+                LIMIT,
+                "the compaction",
+                () -> kafka.read(topic, READ_COMMITTED).getFirst().offset() > 0);
+
+        rollBack(mlog).ok();
+
+        assertThat(kafka.ends(topic)).isEqualTo(mlog.ends(topic));
+        mlog.mlog("link", "verify", topic).ok();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondRollbackAcceptsDeletedRecordsOnlyIfTheFirstReturnedThem(boolean foreignWrite)
+            throws Exception {
+        kafka.createTopic(topic, 1);
+        runCutover(mlog);
+        mlog.produce(topic, 0, 9);
+        abortARollbackAtItsFirstMarker();
+        mlog.produce(topic, 0, 3);
+        if (foreignWrite) {
+            // So small a record passes the fence.
+            write(kafka.address(), Map.of(), topic, 1);
+        }
+        var all = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1));
+        kafka.admin().deleteRecords(all).all().get();
+
+        if (foreignWrite) {
+            mlog.awaitOutput(topic + "-0 offsets 10 to 10.", "why", "cluster");
+            assertThat(rollBack(mlog).err()).contains("offset 10 of", "nothing was changed");
+        } else {
+            rollBack(mlog).ok();
+            assertThat(kafka.read(topic, READ_COMMITTED))
+                    .isEqualTo(mlog.read(topic, READ_COMMITTED).subList(10, 13));
+        }
+    }
+
+    /** Adds a transaction of one record, which is the last record that the rollback returns. */
+    private void abortARollbackAtItsFirstMarker(String... options) throws Exception {
+        try (var producer =
+                KafkaClients.producer(mlog.address(), Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            Site.produce(producer, topic, 0, 1);
+            producer.commitTransaction();
+        }
+        relay.reject(ApiKeys.WRITE_TXN_MARKERS, Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+        assertThat(rollBack(mlog).err()).contains("UNSUPPORTED_FOR_MESSAGE_FORMAT");
+        relay.restore();
+        Stream<String> abort = Stream.of("link", "rollback", topic, "--abort", "--yes");
+        mlog.mlog(Stream.concat(abort, Stream.of(options)).toArray(String[]::new)).ok();
     }
 
     @Test

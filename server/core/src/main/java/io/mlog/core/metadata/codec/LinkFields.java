@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.model.TopicId;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,10 @@ final class LinkFields {
     private static final Comparator<TopicId> BY_BITS =
             Comparator.comparingLong(TopicId::mostSignificantBits)
                     .thenComparingLong(TopicId::leastSignificantBits);
+
+    // The bits of the byte that precedes a topic's returned offsets.
+    private static final int ROLLED_BACK = 1;
+    private static final int HAS_RETURNED = 2;
 
     private LinkFields() {}
 
@@ -86,7 +91,11 @@ final class LinkFields {
         out.putByte(topic.failedOver() ? 1 : 0);
         out.putInt(topic.promotionEpoch());
         out.putList(topic.cutoverOffsets(), out::putLong);
-        out.putByte(topic.rolledBack() ? 1 : 0);
+        boolean returned = !topic.returnedOffsets().isEmpty();
+        out.putByte((topic.rolledBack() ? ROLLED_BACK : 0) | (returned ? HAS_RETURNED : 0));
+        if (returned) {
+            out.putList(topic.returnedOffsets(), out::putLong);
+        }
         out.putMap(
                 topic.stopped(),
                 (partition, stop) -> {
@@ -98,14 +107,25 @@ final class LinkFields {
     }
 
     private static LinkedTopic takeTopic(FieldReader in) {
+        TopicId id = in.takeTopicId();
+        String link = in.takeText();
+        LinkState state = takeConstant(LinkState.class, in);
+        boolean failedOver = in.takeFlag();
+        int promotionEpoch = in.takeInt();
+        List<Long> cutoverOffsets = in.takeList(Long.BYTES, in::takeLong);
+        byte rollback = in.takeByte();
+        if ((rollback & ~(ROLLED_BACK | HAS_RETURNED)) != 0) {
+            throw in.damaged("invalid rollback flags " + rollback);
+        }
         return new LinkedTopic(
-                in.takeTopicId(),
-                in.takeText(),
-                takeConstant(LinkState.class, in),
-                in.takeFlag(),
-                in.takeInt(),
-                in.takeList(Long.BYTES, in::takeLong),
-                in.takeFlag(),
+                id,
+                link,
+                state,
+                failedOver,
+                promotionEpoch,
+                cutoverOffsets,
+                (rollback & ROLLED_BACK) != 0,
+                (rollback & HAS_RETURNED) == 0 ? List.of() : in.takeList(Long.BYTES, in::takeLong),
                 in.takeMap(LEAST_ENTRY_BYTES, in::takeInt, () -> takeStop(in)),
                 takeTruncations(in),
                 Optional.ofNullable(in.takeOptional(() -> takeFence(in))));

@@ -28,6 +28,7 @@ final class LinkStepFields {
     private static final int BEGIN_ROLLBACK = 20;
     private static final int ABORT_ROLLBACK = 21;
     private static final int FINISH_ROLLBACK = 22;
+    private static final int RECORD_RETURNED = 23;
 
     private LinkStepFields() {}
 
@@ -123,6 +124,10 @@ final class LinkStepFields {
             case LinkStep.BeginRollback s -> begin(BEGIN_ROLLBACK, s.topic(), out);
             case LinkStep.AbortRollback s -> begin(ABORT_ROLLBACK, s.topic(), out);
             case LinkStep.FinishRollback s -> begin(FINISH_ROLLBACK, s.topic(), out);
+            case LinkStep.RecordReturned s -> {
+                begin(RECORD_RETURNED, s.topic(), out);
+                out.putList(s.offsets(), out::putLong);
+            }
         }
     }
 
@@ -175,6 +180,9 @@ final class LinkStepFields {
             case BEGIN_ROLLBACK -> new LinkStep.BeginRollback(in.takeTopicId());
             case ABORT_ROLLBACK -> new LinkStep.AbortRollback(in.takeTopicId());
             case FINISH_ROLLBACK -> new LinkStep.FinishRollback(in.takeTopicId());
+            case RECORD_RETURNED ->
+                    new LinkStep.RecordReturned(
+                            in.takeTopicId(), in.takeList(Long.BYTES, in::takeLong));
             default -> throw in.damaged("an unknown link step " + number);
         };
     }

@@ -145,6 +145,13 @@ public sealed interface LinkStep {
     /** Makes a FENCED topic writable again. */
     record AbortRollback(TopicId topic) implements Transition {}
 
+    /** Sets {@link LinkedTopic#returnedOffsets} of a PROMOTED topic. */
+    record RecordReturned(TopicId topic, List<Long> offsets) implements Transition {
+        public RecordReturned {
+            offsets = List.copyOf(offsets);
+        }
+    }
+
     /** Records that the source has all records of a FENCED topic. */
     record FinishRollback(TopicId topic) implements Transition {}
 }

@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param cutoverOffsets by partition, the first offset that local clients could write; empty before
  *     PROMOTED. Partitions that were added later have no entry.
  * @param rolledBack whether the rollback of a FENCED topic has finished
+ * @param returnedOffsets by partition, the end of what aborted rollbacks have written to Kafka;
+ *     from {@link MetadataLevel#RETURNED_OFFSETS}
  * @param stopped the partitions that are not copied until an operator decides
  * @param truncations the partitions whose replicas must truncate before the copying continues
  * @param sourceFence recorded before the source is fenced, and cleared after the fence is lifted
@@ -26,6 +28,7 @@ public record LinkedTopic(
         int promotionEpoch,
         List<Long> cutoverOffsets,
         boolean rolledBack,
+        List<Long> returnedOffsets,
         Map<Integer, Stop> stopped,
         Map<Integer, Truncation> truncations,
         Optional<Fence> sourceFence) {
@@ -38,6 +41,7 @@ public record LinkedTopic(
 
     public LinkedTopic {
         cutoverOffsets = List.copyOf(cutoverOffsets);
+        returnedOffsets = List.copyOf(returnedOffsets);
         stopped = Map.copyOf(stopped);
         truncations = Map.copyOf(truncations);
     }
@@ -51,6 +55,7 @@ public record LinkedTopic(
                 -1,
                 List.of(),
                 false,
+                List.of(),
                 Map.of(),
                 Map.of(),
                 Optional.empty());
@@ -73,6 +78,12 @@ public record LinkedTopic(
         return partition < cutoverOffsets.size() ? cutoverOffsets.get(partition) : 0;
     }
 
+    /** The first offset on the source that is neither copied nor known to be returned. */
+    public long returnedOffset(int partition) {
+        long returned = partition < returnedOffsets.size() ? returnedOffsets.get(partition) : 0;
+        return Math.max(cutoverOffset(partition), returned);
+    }
+
     public LinkedTopic promoting(boolean byFailover, int epoch) {
         return new LinkedTopic(
                 id,
@@ -82,6 +93,7 @@ public record LinkedTopic(
                 epoch,
                 cutoverOffsets,
                 rolledBack,
+                returnedOffsets,
                 Map.of(),
                 truncations,
                 sourceFence);
@@ -96,6 +108,7 @@ public record LinkedTopic(
                 promotionEpoch,
                 offsets,
                 rolledBack,
+                returnedOffsets,
                 stopped,
                 truncations,
                 sourceFence);
@@ -110,6 +123,22 @@ public record LinkedTopic(
                 promotionEpoch,
                 cutoverOffsets,
                 finished,
+                returnedOffsets,
+                stopped,
+                truncations,
+                sourceFence);
+    }
+
+    public LinkedTopic withReturnedOffsets(List<Long> offsets) {
+        return new LinkedTopic(
+                id,
+                link,
+                state,
+                failedOver,
+                promotionEpoch,
+                cutoverOffsets,
+                rolledBack,
+                offsets,
                 stopped,
                 truncations,
                 sourceFence);
@@ -124,6 +153,7 @@ public record LinkedTopic(
                 promotionEpoch,
                 cutoverOffsets,
                 rolledBack,
+                returnedOffsets,
                 other,
                 truncations,
                 sourceFence);
@@ -138,6 +168,7 @@ public record LinkedTopic(
                 promotionEpoch,
                 cutoverOffsets,
                 rolledBack,
+                returnedOffsets,
                 stopped,
                 other,
                 sourceFence);
@@ -152,6 +183,7 @@ public record LinkedTopic(
                 promotionEpoch,
                 cutoverOffsets,
                 rolledBack,
+                returnedOffsets,
                 stopped,
                 truncations,
                 other);
