@@ -23,6 +23,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.RatisInternals;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -133,11 +134,22 @@ final class MetadataStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             super.initialize(server, group, storage);
-                            quorum.open(storage);
+                            quorum.open(storage, () -> abandonElection(server, group));
                             snapshots.open(storage);
                             load();
                         },
                         IOException.class);
+    }
+
+    /** Uses another thread, because the caller holds a lock that Ratis takes after its own. */
+    private static void abandonElection(RaftServer server, RaftGroupId group) {
+        Thread.startVirtualThread(() -> {
+            try {
+                RatisInternals.abandonElection(server.getDivision(group));
+            } catch (IOException e) {
+                LOG.debug("the metadata log is closed", e);
+            }
+        });
     }
 
     /** Called before another node's snapshot replaces the local state. */

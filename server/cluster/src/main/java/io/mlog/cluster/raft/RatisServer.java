@@ -173,7 +173,8 @@ final class RatisServer {
 
     CompletableFuture<RaftClientReply> transferLeadership(RaftPeerId to, int timeoutMs)
             throws IOException {
-        return server.transferLeadershipAsync(
+        return RatisInternals.transferLeadership(
+                division,
                 new TransferLeadershipRequest(client, id, group, nextCallId(), to, timeoutMs));
     }
 

@@ -37,13 +37,18 @@ public final class QuorumFiles {
         this.directory = directory;
     }
 
-    /** From now on copies each vote before it takes effect. */
-    public void open(RaftStorage storage) {
+    /**
+     * From now on copies each vote before it takes effect.
+     *
+     * @param failed called when a term or vote cannot be stored; must not block
+     */
+    public void open(RaftStorage storage, Runnable failed) {
         Path file = directory.resolve(StoredVote.FILE);
         ForetoldVotes.tell(
                 storage,
                 (term, votedFor) ->
-                        CheckedCopy.write(file, new StoredVote(term, votedFor).toBytes()));
+                        CheckedCopy.write(file, new StoredVote(term, votedFor).toBytes()),
+                failed);
     }
 
     /** Copies the voters that Ratis has just written. */

@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -32,6 +35,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,9 +50,16 @@ import org.slf4j.LoggerFactory;
  * that the leader's log contradicts them, and stops following with an {@link OverruledException}.
  *
  * <p>Any thread. The monitor guards the state, and is never held while Ratis handles a request.
+ *
+ * <p>Requests that change the log run one at a time. They overlap after a timeout or an election,
+ * and Ratis then acknowledges entries that it has not appended or not flushed (RATIS-2906), or
+ * drops queued writes (RATIS-2902). Heartbeats and votes do not wait for them.
  */
 public final class VoteGuard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
+
+    /** The leader has abandoned its request by then, so waiting longer only occupies a thread. */
+    private static final int MAX_WAIT_MS = 3000;
 
     private final PeerId self;
     private final ByteString selfId;
@@ -59,6 +70,12 @@ public final class VoteGuard implements AutoCloseable {
 
     /** The node IDs of the voters that abstained since this node last knew a leader. */
     private final Set<String> abstained = new ConcurrentSkipListSet<>();
+
+    /** Held while a request changes the log. Fair, so that no request overtakes an older one. */
+    private final Lock changingLog = new ReentrantLock(true);
+
+    /** The index of the last snapshot from a leader. Guarded by {@link #changingLog}. */
+    private long installedIndex = Long.MIN_VALUE;
 
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean votes = true;
@@ -193,6 +210,13 @@ public final class VoteGuard implements AutoCloseable {
 
     /** Appends the leader's entries, and records them before they are acknowledged. */
     AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+        return request.getEntriesCount() == 0
+                ? appendAndRecord(request)
+                : exclusively(() -> appendAndRecord(request));
+    }
+
+    private AppendEntriesReplyProto appendAndRecord(AppendEntriesRequestProto request)
+            throws IOException {
         boolean truncates = prepare(request);
         AppendEntriesReplyProto reply;
         try {
@@ -214,6 +238,14 @@ public final class VoteGuard implements AutoCloseable {
 
     /** Installs a part of the leader's snapshot, and makes the whole snapshot durable. */
     InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        return exclusively(() -> installAndRecord(request));
+    }
+
+    private InstallSnapshotReplyProto installAndRecord(InstallSnapshotRequestProto request)
+            throws IOException {
+        if (request.getSnapshotChunk().getDone() && hasQueuedWrites()) {
+            throw new IOException(self + " is still writing metadata entries; try again");
+        }
         synchronized (this) {
             rejectIfOverruled();
             replacing++;
@@ -222,6 +254,7 @@ public final class VoteGuard implements AutoCloseable {
             InstallSnapshotReplyProto reply = RatisInternals.install(division(), request);
             if (reply.getResult() == InstallSnapshotResult.SUCCESS
                     && request.getSnapshotChunk().getDone()) {
+                installedIndex = request.getSnapshotChunk().getTermIndex().getIndex();
                 file.syncSnapshots();
                 synchronized (this) {
                     entries.flushedTo(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
@@ -231,6 +264,32 @@ public final class VoteGuard implements AutoCloseable {
             return reply;
         } finally {
             replaced();
+        }
+    }
+
+    /**
+     * A former leader can still be writing its own entries. The flush index is no evidence right
+     * after a snapshot, because Ratis resets it to the snapshot's index.
+     */
+    private boolean hasQueuedWrites() {
+        TermIndex last = log().getLastEntryTermIndex();
+        long flushed = log().getFlushIndex();
+        return last != null && flushed < last.getIndex() && flushed != installedIndex;
+    }
+
+    private <T> T exclusively(CheckedSupplier<T, IOException> change) throws IOException {
+        try {
+            if (!changingLog.tryLock(MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                throw new IOException(self + " is still writing metadata entries; try again");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(self + " is stopping", e);
+        }
+        try {
+            return change.get();
+        } finally {
+            changingLog.unlock();
         }
     }
 

@@ -2,7 +2,9 @@ package org.apache.ratis.server.impl;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -10,9 +12,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 
 /**
@@ -81,10 +86,75 @@ public final class RatisInternals {
         }
     }
 
-    /** Appends the leader's entries, and takes the role that they give this node. */
+    /**
+     * Restarts the election timer of a candidate. If Ratis cannot store a candidate's vote, it ends
+     * the election and never starts another (RATIS-2645). Blocks.
+     */
+    public static void abandonElection(RaftServer.Division division) throws IOException {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            if (server.getInfo().isAlive() && server.getInfo().isCandidate()) {
+                var _ =
+                        server.changeToFollowerAndPersistMetadata(
+                                server.getInfo().getCurrentTerm(), false, "the vote is not stored");
+            }
+        }
+    }
+
+    /**
+     * Starts a leadership transfer. If the transfer fails immediately, Ratis keeps it pending, and
+     * rejects every command until the leader changes (RATIS-2834). Does not block.
+     */
+    public static CompletableFuture<RaftClientReply> transferLeadership(
+            RaftServer.Division division, TransferLeadershipRequest request) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        return server.executeSubmitServerRequestAsync(() -> startTransfer(server, request));
+    }
+
+    private static CompletableFuture<RaftClientReply> startTransfer(
+            RaftServerImpl server, TransferLeadershipRequest request) throws IOException {
+        synchronized (server) {
+            boolean anotherIsPending = server.isSteppingDown();
+            CompletableFuture<RaftClientReply> reply = server.transferLeadershipAsync(request);
+            if (reply.isDone() && !anotherIsPending) {
+                server.getTransferLeadership().complete(TransferLeadership.Result.DIFFERENT_LEADER);
+            }
+            return reply;
+        }
+    }
+
+    /**
+     * Appends the leader's entries, and takes the role that they give this node.
+     *
+     * <p>Ratis appends outside its lock, so the node can meanwhile vote for a candidate that lacks
+     * the entries. It must then not acknowledge them (RATIS-2644). The term is read under the lock,
+     * because a vote compares the logs before it raises the term.
+     */
     public static AppendEntriesReplyProto append(
             RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
         RaftServerImpl server = (RaftServerImpl) division;
+        AppendEntriesReplyProto reply = appendAndTakeRole(server, request);
+        if (reply.getResult() == AppendResult.NOT_LEADER) {
+            return reply;
+        }
+        synchronized (server) {
+            long term = server.getInfo().getCurrentTerm();
+            if (term != request.getLeaderTerm()) {
+                return reply.toBuilder()
+                        .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+                        .setResult(AppendResult.NOT_LEADER)
+                        .setTerm(term)
+                        .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+                        .build();
+            }
+            // Ratis does not repeat a failed write of the term (RATIS-2645). Otherwise a no-op.
+            server.getState().persistMetadata();
+            return reply;
+        }
+    }
+
+    private static AppendEntriesReplyProto appendAndTakeRole(
+            RaftServerImpl server, AppendEntriesRequestProto request) throws IOException {
         for (int index = request.getEntriesCount() - 1; index >= 0; index--) {
             LogEntryProto entry = request.getEntries(index);
             if (entry.hasConfigurationEntry()) {

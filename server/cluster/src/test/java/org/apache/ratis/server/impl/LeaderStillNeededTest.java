@@ -6,9 +6,11 @@ import static org.apache.ratis.server.impl.PlainRatis.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.ClientId;
@@ -16,6 +18,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.leader.SteppedAppender;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,31 @@ class LeaderStillNeededTest {
                         "Ratis asks a majority for each read index itself: "
                                 + "QuorumCheck.committed can ask Ratis")
                 .isDone();
+    }
+
+    /** With a direct executor, the call to the stopped follower fails before Ratis checks it. */
+    @Test
+    void aTransferThatFailsImmediatelyStaysPending() throws Exception {
+        ratis.start("b", voter("a"), voter("b"));
+        RaftServerImpl a = ratis.start("a", voter("a"), voter("b"));
+        ratis.elect(a).sendAll();
+        PlainRatis.leading(a);
+        ratis.stop("b");
+        Field executor = RaftServerImpl.class.getDeclaredField("serverExecutor");
+        executor.setAccessible(true);
+        ((ExecutorService) executor.get(a)).shutdown();
+        executor.set(a, MoreExecutors.newDirectExecutorService());
+        var request =
+                new TransferLeadershipRequest(
+                        ClientId.randomId(), a.getId(), ratis.group, 1, B, 60_000);
+
+        assertThat(done(RatisInternals.transferLeadership(a, request)).isSuccess()).isFalse();
+        assertThat(a.isSteppingDown()).as("whether the leader rejects commands").isFalse();
+
+        assertThat(done(a.transferLeadershipAsync(request)).isSuccess()).isFalse();
+        assertThat(a.isSteppingDown())
+                .as("Ratis ends a failed transfer: RatisInternals.transferLeadership can go")
+                .isTrue();
     }
 
     /** Its wait is interrupted, so that it fails at once and with the locks that it has. */
