@@ -1,10 +1,8 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.life.MetadataHeir;
 import io.mlog.broker.replica.Replication;
 import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.core.metadata.command.MetadataLog;
-import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.DiskComparison;
 import io.mlog.core.replication.DiskPace;
 import io.mlog.core.replication.DiskPace.Speed;
@@ -15,7 +13,6 @@ import io.mlog.features.FeatureContext;
 import io.mlog.features.FencingRecordService;
 import io.mlog.features.FencingRecordService.Cause;
 import io.mlog.model.FindingCause;
-import io.mlog.model.PeerId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.IsrProposals;
@@ -26,7 +23,6 @@ import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.runtime.ScheduledTimer;
 import io.mlog.storage.DataDirectory;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +45,6 @@ public final class DiskHealth implements Feature {
     private final Replication replication;
     private final FencingRecordService records;
     private final MetadataLog log;
-    private final MetadataQuorum quorum;
     private final ScheduledTimer timer;
     private final IsrProposals proposals;
     private final DiskTrust trust;
@@ -57,7 +52,7 @@ public final class DiskHealth implements Feature {
     private final DiskPace pace;
     private final DiskComparison comparison;
     private final SlowDiskReports reports;
-    private CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
+    private final ControllerHandover handover;
     private volatile Verdict verdict = Verdict.SOUND;
     private volatile Speed speed = Speed.UNCERTAIN;
     private volatile SlowDisks disks = SlowDisks.NONE;
@@ -70,7 +65,6 @@ public final class DiskHealth implements Feature {
         this.replication = replication;
         this.records = broker.records();
         this.log = broker.log();
-        this.quorum = broker.quorum();
         this.timer = broker.workers().timer("mlog-disk-health");
         this.proposals = new IsrProposalSender(broker.self(), log, timer);
         this.trust = new DiskTrust(timer.nowMs());
@@ -78,6 +72,7 @@ public final class DiskHealth implements Feature {
         this.pace = new DiskPace(timer.nowMs());
         this.comparison = new DiskComparison(self);
         this.reports = new SlowDiskReports(broker, comparison, timer);
+        this.handover = new ControllerHandover(self, log, broker.quorum());
         timer.every(LOOK_MS, this::look);
     }
 
@@ -133,15 +128,11 @@ public final class DiskHealth implements Feature {
             // Other brokers lead by now: clients that wait here are to go there.
             records.fence(Cause.DISK, this::mayBeLedElsewhere, waitsForNothing());
         }
-        speed = pace.look(writes.oldest(), timer.nowMs());
+        speed = pace.look(writes.oldest(), writes.newest(), timer.nowMs());
         comparison.measured(speed);
         reports.sendIfDue();
         avoidSlowDisks();
-        if (now == Verdict.STALLED) {
-            leaveMetadata(_ -> true);
-        } else if (!disks.heirs().isEmpty()) {
-            leaveMetadata(this::isHeir);
-        }
+        handover.step(now, disks, timer.nowMs());
     }
 
     private void avoidSlowDisks() {
@@ -161,13 +152,6 @@ public final class DiskHealth implements Feature {
                     "the disk of {} is no longer slow: this broker is returning to service",
                     directory.root());
         }
-    }
-
-    private boolean isHeir(PeerId voter) {
-        return log.image()
-                .broker(voter.nodeId())
-                .filter(broker -> disks.heirs().contains(broker.id()))
-                .isPresent();
     }
 
     private void changed(Verdict now) {
@@ -206,18 +190,6 @@ public final class DiskHealth implements Feature {
                             "a write to the disk of {} has been stalled for {} ms: leadership moves to other brokers where possible",
                             directory.root(),
                             DiskTrust.PATIENCE_MS);
-        }
-    }
-
-    /** A metadata leader commits only entries that its own disk has taken, so it hands over. */
-    private void leaveMetadata(Predicate<PeerId> suitable) {
-        if (transfer.isDone() && quorum.quorumLeadership().leading()) {
-            MetadataHeir.find(log, quorum)
-                    .filter(suitable)
-                    .ifPresent(heir -> {
-                        LOG.warn("transferring the controller role to {}", heir.nodeId());
-                        transfer = quorum.transferLeadership(heir);
-                    });
         }
     }
 

@@ -52,9 +52,17 @@ public final class DiskPace {
         RECOVERING
     }
 
+    private record Look(long newestWrite, long timeMs) {
+        static final Look NONE = new Look(DiskTrust.NO_WRITE, 0);
+    }
+
     private final MonotonicClock time;
     private long write = DiskTrust.NO_WRITE;
     private long writeSeenMs;
+
+    // Overlapping writes are each the oldest only briefly. These date them by their beginning.
+    private Look previous = Look.NONE;
+    private Look beforePrevious = Look.NONE;
 
     /** One bit for each recent look that found a pause, or a write that was not quick. */
     private int doubts = RECENT_LOOKS;
@@ -72,15 +80,26 @@ public final class DiskPace {
         this.time = new MonotonicClock(nowMs, PAUSE_MS);
     }
 
-    /** Takes the number of the oldest running write, as {@link DiskTrust#look} does. */
-    public Speed look(long oldestWrite, long nowMs) {
+    /**
+     * Takes the state of the writes, whose numbers rise.
+     *
+     * @param oldestWrite the oldest running write, as for {@link DiskTrust#look}
+     * @param newestWrite the last write that has begun, whether or not it has ended
+     */
+    public Speed look(long oldestWrite, long newestWrite, long nowMs) {
         long before = time.latest();
         long now = time.at(nowMs);
         boolean paused = now - before >= PAUSE_MS;
+        if (paused) {
+            previous = Look.NONE;
+            beforePrevious = Look.NONE;
+        }
         if (oldestWrite != write || oldestWrite == DiskTrust.NO_WRITE || paused) {
             write = oldestWrite;
-            writeSeenMs = now;
+            writeSeenMs = firstSeenMs(now);
         }
+        beforePrevious = previous;
+        previous = new Look(newestWrite, now);
         boolean doubt = paused || now - writeSeenMs >= QUICK_MS;
         doubts = ((doubts << 1) | (doubt ? 1 : 0)) & RECENT_LOOKS;
         if (now - slowWriteMs > GAP_MS) {
@@ -90,6 +109,13 @@ public final class DiskPace {
             extendSeries(now);
         }
         return speed(now);
+    }
+
+    private long firstSeenMs(long now) {
+        if (write == DiskTrust.NO_WRITE || write > previous.newestWrite()) {
+            return now;
+        }
+        return write > beforePrevious.newestWrite() ? previous.timeMs() : beforePrevious.timeMs();
     }
 
     private void extendSeries(long now) {

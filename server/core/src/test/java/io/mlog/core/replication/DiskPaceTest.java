@@ -10,6 +10,8 @@ import io.mlog.core.replication.DiskPace.Speed;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskPaceTest {
     private long nowMs = 1_000_000;
@@ -21,7 +23,8 @@ class DiskPaceTest {
         long first = nowMs * 1000;
         for (long passed = 0; passed < totalMs; passed += 500) {
             nowMs += 500;
-            seen.add(pace.look(first + passed / eachMs, nowMs));
+            long write = first + passed / eachMs;
+            seen.add(pace.look(write, write, nowMs));
         }
         return seen;
     }
@@ -42,6 +45,19 @@ class DiskPaceTest {
         assertThat(writes(2000, 60_000)).containsOnly(SLOW);
     }
 
+    /** Each write takes two seconds, and another one begins every half second or every second. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void overlappingSlowWritesAreNoticedAsSoon(int writers) {
+        Speed speed = UNCERTAIN;
+        for (long passed = 0; passed < 12_000; passed += 500) {
+            nowMs += 500;
+            long newest = 1 + passed * writers / 2000;
+            speed = pace.look(Math.max(1, newest - writers + 1), newest, nowMs);
+        }
+        assertThat(speed).isEqualTo(SLOW);
+    }
+
     @Test
     void writesBetweenQuickAndSlowDecideNothing() {
         assertThat(writes(800, 60_000)).containsOnly(UNCERTAIN);
@@ -60,7 +76,7 @@ class DiskPaceTest {
     void aStarvedProcessHasNeitherASlowNorAHealthyDisk() {
         for (int look = 0; look < 100; look++) {
             nowMs += 1500;
-            assertThat(pace.look(1 + look / 3, nowMs)).isEqualTo(UNCERTAIN);
+            assertThat(pace.look(1 + look / 3, 1 + look / 3, nowMs)).isEqualTo(UNCERTAIN);
         }
     }
 

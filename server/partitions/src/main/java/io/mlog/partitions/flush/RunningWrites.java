@@ -30,6 +30,11 @@ public final class RunningWrites {
         running.remove(number);
     }
 
+    /** Number of the last write that has begun. */
+    public long newest() {
+        return last.get();
+    }
+
     /** Number of the write that has been running longest, {@value #NONE} when none is. */
     public long oldest() {
         Long oldest = running.ceiling(NONE);
