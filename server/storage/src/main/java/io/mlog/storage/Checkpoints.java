@@ -324,6 +324,8 @@ public final class Checkpoints {
             }
         });
         writeRecoveryPoints(visited);
+        moved.entrySet()
+                .removeIf(each -> isUnused(each) && !highWatermarks.containsKey(each.getKey()));
         changeHighWatermarks(moved);
     }
 
@@ -357,9 +359,18 @@ public final class Checkpoints {
                 next.put(name, savable(highWatermark, log));
             }
         });
+        next.entrySet().removeIf(this::isUnused);
         if (!next.equals(highWatermarks)) {
             saveHighWatermarks(next);
         }
+    }
+
+    /**
+     * A log without files and without committed records needs no entry. With one, each unused
+     * partition would add to the cost of every checkpoint.
+     */
+    private boolean isUnused(Map.Entry<PartitionName, Long> highWatermark) {
+        return highWatermark.getValue() == 0 && !points.containsKey(highWatermark.getKey());
     }
 
     /**

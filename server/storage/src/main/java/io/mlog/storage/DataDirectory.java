@@ -509,6 +509,11 @@ public final class DataDirectory implements AutoCloseable {
                 .create(logs, threads);
     }
 
+    /** Stores a long list of partitions without files in a format that 0.4.0 cannot read. */
+    public void appendDeferredChanges() {
+        deferredLogs.appendChanges();
+    }
+
     private synchronized void beginDeferring() throws IOException {
         defersFiles = true;
         DirectoryMetadata.Identity next = identity.withJournal(identity.hasJournal(), true);

@@ -2,6 +2,7 @@ package io.mlog.storage;
 
 import io.mlog.model.HostPort;
 import io.mlog.storage.file.DeferredLogs;
+import io.mlog.storage.file.DeferredLogsFile;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import java.io.Closeable;
@@ -38,7 +39,9 @@ public record Rejoin(String abandonedCluster, HostPort peer) {
                     Checkpoints.RECOVERY_POINTS,
                     Checkpoints.HIGH_WATERMARKS,
                     Checkpoints.CLEANER_OFFSETS,
-                    DeferredLogs.FILE);
+                    DeferredLogs.FILE,
+                    DeferredLogsFile.CHANGES.get(0),
+                    DeferredLogsFile.CHANGES.get(1));
 
     /** Stores the decision in the data directory {@code root}, which the caller has locked. */
     public void save(FileStore store, Path root) throws IOException {

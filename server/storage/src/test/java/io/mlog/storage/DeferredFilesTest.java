@@ -8,10 +8,10 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
-import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DeferredLogs;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.DeferredLogsFile;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.journal.Journal;
@@ -510,6 +510,6 @@ class DeferredFilesTest {
     }
 
     private List<PartitionName> listed() throws IOException {
-        return DeferredLogs.decode(CheckedFile.read(disk.store, LIST, FileKind.DEFERRED_LOGS));
+        return DeferredLogsFile.names(disk.store, LIST);
     }
 }

@@ -419,6 +419,9 @@ public final class DiskPartitionStore implements PartitionStore {
     @Override
     public void follow(MetadataImage image) {
         latestImage = image;
+        if (image.level() >= MetadataLevel.DEFERRED_CHANGES) {
+            directory.appendDeferredChanges();
+        }
         for (FailedLog log : List.copyOf(failed.values())) {
             FoundPartition found = log.partition();
             if (found.isInPlace() && DeletedReplicas.wasDeleted(image, found)) {

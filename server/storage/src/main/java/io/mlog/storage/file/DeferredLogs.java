@@ -1,16 +1,15 @@
 package io.mlog.storage.file;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@code deferred-logs}, which lists the logs whose {@link DeferredFiles} may not be
  * durable. It is the evidence that a missing directory was neither lost nor deleted, so that the
- * journal's replay may create it. The body is a count (4) and that many {@link PartitionName}s.
+ * journal's replay may create it. {@link DeferredLogsFile} has the format.
  *
  * <p>A log is in the file before it takes records. It may stay there after its files are durable,
  * but only while a replay of its entries would restore all of its durable records.
@@ -36,11 +35,15 @@ public final class DeferredLogs {
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private volatile boolean changed;
 
-    private final Object writing = new Object();
+    /** The logs that were added or removed since the last successful write. Guarded by this. */
+    private final Set<PartitionName> unsaved = new LinkedHashSet<>();
 
-    // These differ during a write and after its failure. They are replaced, never changed.
-    private volatile Set<PartitionName> surelySaved = Set.of();
-    private volatile Set<PartitionName> possiblySaved = Set.of();
+    private final Object writing = new Object();
+    private final DeferredLogsFile file; // guarded by writing
+    private volatile boolean appendsChanges;
+
+    /** Exceeds the content of the file during a write and after its failure. */
+    private final Set<PartitionName> possiblySaved = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong createdDirectories = new AtomicLong();
     private final Object syncingRoot = new Object();
@@ -52,13 +55,21 @@ public final class DeferredLogs {
     public DeferredLogs(FileStore store, Path root) {
         this.store = store;
         this.root = root;
+        this.file = new DeferredLogsFile(store, root.resolve(FILE));
+    }
+
+    /** Allows the format for long lists, which release 0.4.0 cannot read. */
+    public void appendChanges() {
+        appendsChanges = true;
     }
 
     /** Takes over the list of the previous process. Changes no file. */
     public void read() throws IOException {
         List<PartitionName> names;
         try {
-            names = decode(CheckedFile.read(store, root.resolve(FILE), FileKind.DEFERRED_LOGS));
+            synchronized (writing) {
+                names = file.read();
+            }
         } catch (NoSuchFileException _) {
             return;
         } catch (DamagedFileException | UnreadableFileException corrupt) {
@@ -72,25 +83,7 @@ public final class DeferredLogs {
         synchronized (this) {
             names.forEach(name -> entries.put(key(name), new Entry(name, null)));
         }
-        surelySaved = new HashSet<>(names);
-        possiblySaved = surelySaved;
-    }
-
-    /**
-     * Reads the body of the file.
-     *
-     * @throws IllegalArgumentException if it is not a list of names
-     */
-    public static List<PartitionName> decode(ByteBuffer body) {
-        int count = body.remaining() < Integer.BYTES ? -1 : body.getInt();
-        List<PartitionName> names = new ArrayList<>();
-        while (body.hasRemaining()) {
-            names.add(PartitionName.take(body));
-        }
-        if (names.size() != count) {
-            throw new IllegalArgumentException(names.size() + " names instead of " + count);
-        }
-        return names;
+        possiblySaved.addAll(names);
     }
 
     /** The directory of a listed log, which always has the name {@code TOPIC-PARTITION}. */
@@ -142,7 +135,10 @@ public final class DeferredLogs {
         }
         DeferredFiles files = new DeferredFiles(store, this, name, firstSegment);
         entries.put(key(name), new Entry(name, files));
-        changed |= present == null;
+        if (present == null) {
+            unsaved.add(name);
+            changed = true;
+        }
         return files;
     }
 
@@ -172,6 +168,7 @@ public final class DeferredLogs {
     public synchronized void remove(PartitionName name) {
         if (contains(name)) {
             entries.remove(key(name));
+            unsaved.add(name);
             changed = true;
         }
     }
@@ -196,10 +193,14 @@ public final class DeferredLogs {
     /** Makes the listing of these logs durable, with at most one write. */
     public void saveAdded(List<PartitionName> names) throws IOException {
         synchronized (writing) {
-            if (!surelySaved.containsAll(names)) {
+            if (isAnyUnsaved(names)) {
                 write();
             }
         }
+    }
+
+    private synchronized boolean isAnyUnsaved(List<PartitionName> names) {
+        return names.stream().anyMatch(unsaved::contains);
     }
 
     /** Writes the list if it has changed. After a failure, the next call tries again. */
@@ -217,35 +218,38 @@ public final class DeferredLogs {
     }
 
     private void write() throws IOException {
-        List<PartitionName> names;
+        Map<PartitionName, Boolean> changes = new LinkedHashMap<>();
+        List<PartitionName> whole;
         synchronized (this) {
-            names = names();
+            for (PartitionName name : unsaved) {
+                boolean listed = contains(name);
+                changes.put(name, listed);
+                if (listed) {
+                    possiblySaved.add(name);
+                }
+            }
+            whole = file.prefersAppending(changes.size(), entries.size()) ? null : names();
+            unsaved.clear();
             changed = false;
         }
-        Set<PartitionName> next = new HashSet<>(names);
-        if (!possiblySaved.containsAll(next)) {
-            Set<PartitionName> either = new HashSet<>(possiblySaved);
-            either.addAll(next);
-            possiblySaved = either;
-        }
         try {
-            replaceFile(names);
-        } catch (IOException e) {
-            changed = true;
-            next.retainAll(surelySaved);
-            surelySaved = next;
+            if (whole == null) {
+                file.append(changes);
+            } else {
+                file.replace(whole, appendsChanges);
+            }
+        } catch (IOException | RuntimeException e) {
+            synchronized (this) {
+                unsaved.addAll(changes.keySet());
+                changed = true;
+            }
             throw e;
         }
-        surelySaved = next;
-        possiblySaved = next;
-    }
-
-    private void replaceFile(List<PartitionName> names) throws IOException {
-        // An empty list is written too, so that a missing file is known to be lost.
-        int bytes = Integer.BYTES + names.stream().mapToInt(PartitionName::sizeBytes).sum();
-        ByteBuffer body = ByteBuffer.allocate(bytes).putInt(names.size());
-        names.forEach(name -> name.put(body));
-        CheckedFile.replace(store, root.resolve(FILE), FileKind.DEFERRED_LOGS, body.flip());
+        changes.forEach((name, listed) -> {
+            if (!listed) {
+                possiblySaved.remove(name);
+            }
+        });
     }
 
     /** Notes a new directory, and returns its number for {@link #syncRoot}. */

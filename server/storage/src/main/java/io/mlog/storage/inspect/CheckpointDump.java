@@ -9,7 +9,7 @@ import io.mlog.storage.RecoveryPointsFile;
 import io.mlog.storage.TrustedTimeFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
-import io.mlog.storage.file.DeferredLogs;
+import io.mlog.storage.file.DeferredLogsFile;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
@@ -107,7 +107,7 @@ final class CheckpointDump {
             case TRUSTED_TIME -> trustedTime(TrustedTimeFile.decode(body));
             case KEPT_STATE -> keptState(KeptState.decode(body));
             case DEFERRED_LOGS ->
-                    DeferredLogs.decode(body)
+                    DeferredLogsFile.names(store, file)
                             .forEach(name -> sink.accept(partition("partition", name)));
         }
     }

@@ -44,6 +44,7 @@ public final class MemoryFileStore implements FileStore {
     private final Set<Path> locked = new HashSet<>();
     private boolean crashed;
     private long readBytes;
+    private long writtenBytes;
 
     /**
      * An empty disk; {@code clockMs} gives the times of writes. It ignores letter case where {@link
@@ -132,6 +133,11 @@ public final class MemoryFileStore implements FileStore {
     /** Bytes read from files so far, mappings not counted. */
     public synchronized long readBytes() {
         return readBytes;
+    }
+
+    /** Bytes passed to writes so far. */
+    public synchronized long writtenBytes() {
+        return writtenBytes;
     }
 
     /** Flips one bit of a file without any other trace, like a decaying disk. */
@@ -410,6 +416,7 @@ public final class MemoryFileStore implements FileStore {
                 usable();
                 changing(path);
                 faults.beforeWrite();
+                writtenBytes += source.remaining();
                 int at = Math.toIntExact(position);
                 int fits = faults.fits(path, source.remaining());
                 long growth = Math.max(0, position + source.remaining() - inode.size());

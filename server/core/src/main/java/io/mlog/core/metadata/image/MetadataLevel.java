@@ -104,6 +104,9 @@ public final class MetadataLevel {
     /** From this level on a link can authenticate with OAuth. */
     public static final int OAUTH_LINKS = 12;
 
+    /** From this level on a broker appends to a long list of partitions without files. */
+    public static final int DEFERRED_CHANGES = 13;
+
     /** From this level on the metadata records who chose a partition's replication factor. */
     public static final int AUTOMATIC_REPLICAS = 13;
 
