@@ -10,6 +10,7 @@ import io.mlog.kafka.transactions.CallCodec;
 import io.mlog.kafka.transactions.EnlistmentCodec;
 import io.mlog.kafka.transactions.MarkerCodec;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.MarkerBatch;
 import io.mlog.services.transactions.Enlistment;
@@ -91,7 +92,7 @@ final class TransactionsEdgeTest {
         travel(
                 new EnlistmentCodec(),
                 List.of(
-                        new Enlistment("a", 1, (short) 2, SECOND, true),
+                        new Enlistment("a", 1, (short) 2, SECOND, true, new TopicId(8, 9)),
                         new Enlistment("b", 3, (short) 4, FIRST, false),
                         new Enlistment("a", 1, (short) 2, FIRST, true)));
     }
@@ -101,7 +102,8 @@ final class TransactionsEdgeTest {
         travel(
                 new MarkerCodec(),
                 List.of(
-                        new MarkerCommand(SECOND, 1, (short) 2, true, 3, false, 4, 9),
+                        new MarkerCommand(
+                                SECOND, 1, (short) 2, true, 3, false, 4, 9, new TopicId(8, 9)),
                         new MarkerCommand(FIRST, 5, (short) 6, false, 7, true, 8)));
     }
 

@@ -16,6 +16,7 @@ import io.mlog.services.runtime.Retry;
 import io.mlog.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,7 @@ final class LinkedLeader {
     boolean copyAbortMarkers(LinkPosition expected) {
         return copy(
                 expected,
-                abortMarkers(openTransactions(), Math.max(0, expected.lastEpoch())).flip());
+                markers(openTransactions(), _ -> false, Math.max(0, expected.lastEpoch())).flip());
     }
 
     List<SavedProducer> openTransactions() {
@@ -131,22 +132,29 @@ final class LinkedLeader {
 
     /**
      * Aborts the open transactions that began in copied batches. A write can pass Kafka's fence
-     * after the last check of a cutover, and no coordinator in this cluster would end it. The same
-     * applies to the transactions that were open when an undeleted topic was deleted.
+     * after the last check of a cutover, and no coordinator in this cluster would end it.
      */
     void abortCopiedTransactions(int firstEpoch) {
         // The end is -1 once retention has removed all copied batches.
         long copiedEnd = log.endOffsetOfEpoch(firstEpoch - 1).offset();
-        List<SavedProducer> open =
-                openTransactions().stream()
-                        .filter(each -> each.transaction().orElseThrow().firstOffset() < copiedEnd)
-                        .toList();
+        end(each -> each.transaction().orElseThrow().firstOffset() < copiedEnd, _ -> false);
+    }
+
+    /** Writes the markers that no coordinator will send, because the topic was deleted. */
+    void endKeptTransactions(Undeletion undeletion) {
+        end(
+                each -> undeletion.commits(replica, each.producerId()).isPresent(),
+                each -> undeletion.commits(replica, each.producerId()).orElseThrow());
+    }
+
+    private void end(Predicate<SavedProducer> selected, Predicate<SavedProducer> commits) {
+        List<SavedProducer> open = openTransactions().stream().filter(selected).toList();
         try {
             if (!open.isEmpty()) {
-                append(abortMarkers(open, leader.leaderEpoch()).flip());
+                append(markers(open, commits, leader.leaderEpoch()).flip());
             }
         } catch (MlogException failure) {
-            retry(failure, () -> abortCopiedTransactions(firstEpoch));
+            retry(failure, () -> end(selected, commits));
         }
     }
 
@@ -180,7 +188,7 @@ final class LinkedLeader {
 
     private ByteBuffer closingBatches() {
         List<SavedProducer> open = openTransactions();
-        ByteBuffer batches = abortMarkers(open, leader.leaderEpoch());
+        ByteBuffer batches = markers(open, _ -> false, leader.leaderEpoch());
         int at = batches.position();
         long offset = log.logEndOffset() + open.size();
         GapBatch.put(batches, at, offset, (int) RemoteLog.GAP_OFFSETS, leader.leaderEpoch());
@@ -188,7 +196,8 @@ final class LinkedLeader {
     }
 
     /** The buffer's position is after the markers, where a gap batch has room. */
-    private ByteBuffer abortMarkers(List<SavedProducer> open, int leaderEpoch) {
+    private ByteBuffer markers(
+            List<SavedProducer> open, Predicate<SavedProducer> commits, int leaderEpoch) {
         ByteBuffer batches =
                 ByteBuffer.allocate(open.size() * MarkerBatch.MAX_BYTES + BatchHeader.SIZE);
         long offset = log.logEndOffset();
@@ -197,7 +206,7 @@ final class LinkedLeader {
                     new MarkerBatch(
                                     producer.producerId(),
                                     producer.epoch(),
-                                    false,
+                                    commits.test(producer),
                                     Math.max(0, producer.coordinatorEpoch()))
                             .encode(replica.nowMs());
             BatchHeader.assign(marker, marker.position(), offset++, leaderEpoch);

@@ -227,7 +227,7 @@ public final class Partition implements FetchTarget, Prefetchable {
             }
             Undeletion undeletion = replica.undeletion();
             if (undeletion != null && view.link() instanceof LinkView.Writable) {
-                leader.linked().abortCopiedTransactions(undeletion.leaderEpoch());
+                leader.linked().endKeptTransactions(undeletion);
             }
         }
     }

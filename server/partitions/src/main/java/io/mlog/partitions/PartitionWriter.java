@@ -211,7 +211,8 @@ public final class PartitionWriter implements CoordinatorLog {
                         producerId,
                         epoch,
                         replica.name(),
-                        transaction.adds());
+                        transaction.adds(),
+                        replica.topicId());
         return replica.context()
                 .enlister()
                 .enlist(enlistment, guard.coordinatorEpoch())

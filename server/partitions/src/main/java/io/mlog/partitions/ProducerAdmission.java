@@ -79,6 +79,15 @@ final class ProducerAdmission {
     /** The outcome for a batch that must not be appended; null if the batch may be appended. */
     @Nullable AppendOutcome check(
             ByteBuffer batch, int at, Origin origin, String principal, long nowMs) {
+        Undeletion undeletion = replica.undeletion();
+        if (undeletion != null
+                && undeletion.commits(replica, BatchHeader.producerId(batch, at)).isPresent()) {
+            // The batch belongs to a later transaction, which must not join the open one.
+            return new AppendOutcome.Refused(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "%s has not yet ended a transaction from before its undeletion; retry"
+                            .formatted(replica.name()));
+        }
         if (BatchHeader.control(batch, at)) {
             return outcome(producers.checkMarker(marker(batch, at, origin)));
         }
@@ -98,7 +107,6 @@ final class ProducerAdmission {
         int count = BatchHeader.recordCount(batch, at);
         SequenceOutcome sequenceOutcome =
                 producers.check(producerId, epoch, sequence, count, nowMs);
-        Undeletion undeletion = replica.undeletion();
         if (undeletion != null) {
             sequenceOutcome = undeletion.review(replica, lateStarts, batch, at, sequenceOutcome);
         }

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.KeptTransactions;
 import io.mlog.core.producer.LateStarts;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SequenceOutcome;
@@ -7,6 +8,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,9 +20,44 @@ import org.slf4j.LoggerFactory;
  * @param leaderEpoch the first epoch after the undeletion
  * @param renamed whether the topic came back under another name
  * @param missedDeletion whether the broker was offline, so that its high watermark may be outdated
+ * @param transactions null if no coordinator ends the transactions from before the undeletion
  */
-public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletion) {
+public record Undeletion(
+        int leaderEpoch,
+        boolean renamed,
+        boolean missedDeletion,
+        @Nullable KeptTransactions transactions) {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    /**
+     * Whether the leader must commit or abort the producer's open transaction. Empty if there is
+     * none, or if its coordinator will send the marker. Called with the partition's lock.
+     */
+    Optional<Boolean> commits(ReplicaState replica, long producerId) {
+        long firstOffset = replica.producers().openOffset(producerId);
+        PartitionLog log = replica.log();
+        if (firstOffset < 0 || !isBefore(firstOffset, leaderEpoch, log)) {
+            return Optional.empty();
+        }
+        if (transactions == null
+                || isBefore(
+                        firstOffset,
+                        transactions.abortBelow().getOrDefault(log.topicPartition().partition(), 0),
+                        log)) {
+            return Optional.of(false);
+        }
+        return transactions.outcomes().stream()
+                .filter(each ->
+                        each.producerId() == producerId
+                                && isBefore(firstOffset, each.lastEpoch() + 1, log))
+                .findFirst()
+                .map(KeptTransactions.Outcome::commit);
+    }
+
+    private static boolean isBefore(long offset, int epoch, PartitionLog log) {
+        return log.latestEpoch() < epoch
+                || (epoch > 0 && offset < log.endOffsetOfEpoch(epoch - 1).offset());
+    }
 
     /** The end of the earlier records. It can be too high once they have all left the log. */
     long endOffset(PartitionLog log) {
@@ -44,7 +82,7 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
             SequenceOutcome judged) {
         ProducerStates producers = replica.producers();
         long producerId = BatchHeader.producerId(batch, at);
-        if (!producers.isIdleFrom(producerId, endOffset(replica.log()))) {
+        if (!producers.wroteOnlyBelow(producerId, endOffset(replica.log()))) {
             return judged;
         }
         boolean applies =
@@ -70,7 +108,8 @@ public record Undeletion(int leaderEpoch, boolean renamed, boolean missedDeletio
                                 producerId,
                                 BatchHeader.producerEpoch(batch, at),
                                 BatchHeader.baseSequence(batch, at));
-        if (start instanceof SequenceOutcome.Accept) {
+        // An open transaction stays, and its next append restarts the sequences.
+        if (start instanceof SequenceOutcome.Accept && producers.openOffset(producerId) < 0) {
             producers.forget(producerId);
         }
         return start;

@@ -3,6 +3,8 @@ package io.mlog.partitions;
 import static io.mlog.partitions.CommittedReader.readCommitted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.KeptTransactions;
+import io.mlog.core.metadata.image.KeptTransactions.Outcome;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.fixtures.ManualTimer;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an undeleted partition makes of the producers and records from before. */
@@ -43,8 +46,12 @@ final class UndeletionTest {
     }
 
     private void restartUndeleted(int epoch, boolean renamed) {
+        restartUndeleted(epoch, new Undeletion(RETURNED, renamed, false, null));
+    }
+
+    private void restartUndeleted(int epoch, Undeletion undeletion) {
         node.crash(Crash.PROCESS);
-        node.partition.undeleted(new Undeletion(RETURNED, renamed, false));
+        node.partition.undeleted(undeletion);
         lead(epoch);
     }
 
@@ -116,7 +123,7 @@ final class UndeletionTest {
     }
 
     @Test
-    void onlyTransactionsFromBeforeTheDeletionAreAborted() {
+    void withoutCoordinatorsOnlyTransactionsFromBeforeTheDeletionAreAborted() {
         new Transactor(7, TransactionVersion.V1).write(node, "committed").commit(node);
         new Transactor(8, TransactionVersion.V1).write(node, "open");
 
@@ -130,13 +137,56 @@ final class UndeletionTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"V1, false", "V2, false", "V1, true", "V2, true"})
+    void aTransactionWithoutAnOutcomeContinues(TransactionVersion version, boolean renamed) {
+        Transactor producer = new Transactor(7, version).write(node, "debit");
+        restartUndeleted(RETURNED, new Undeletion(RETURNED, renamed, false, KeptTransactions.NONE));
+        assertThat(readCommitted(node)).isEmpty();
+
+        // Clients count sequences by topic name.
+        producer.sequence = renamed ? 0 : 1;
+        producer.write(node, "credit").commit(node);
+
+        assertThat(readCommitted(node)).containsExactly("debit", "credit");
+    }
+
+    @Test
+    void anOutcomeEndsOnlyTheTransactionThatWasOpenAtItsDeletion() {
+        Transactor producer = new Transactor(7, TransactionVersion.V1).write(node, "committed");
+        new Transactor(8, TransactionVersion.V1).write(node, "aborted");
+        KeptTransactions first =
+                KeptTransactions.NONE.with(new Outcome(7, 1, true)).with(new Outcome(8, 1, false));
+        restartUndeleted(RETURNED, new Undeletion(RETURNED, false, false, first));
+        assertThat(node.partition.lastStableOffset()).isEqualTo(node.logEnd());
+
+        producer.write(node, "open at the second deletion");
+        KeptTransactions second = first.with(new Outcome(7, RETURNED, false));
+        restartUndeleted(RETURNED + 1, new Undeletion(RETURNED + 1, false, false, second));
+
+        assertThat(node.partition.lastStableOffset()).isEqualTo(node.logEnd());
+        assertThat(readCommitted(node)).containsExactly("committed");
+    }
+
+    @Test
+    void anIncompleteLogGetsNoCommitThatMayBelongToALaterTransaction() {
+        new Transactor(7, TransactionVersion.V1).write(node, "its abort marker is lost");
+        var transactions =
+                new KeptTransactions(Map.of(0, RETURNED), List.of(new Outcome(7, 1, true)));
+
+        restartUndeleted(RETURNED, new Undeletion(RETURNED, false, false, transactions));
+
+        assertThat(node.partition.lastStableOffset()).isEqualTo(node.logEnd());
+        assertThat(readCommitted(node)).isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void onlyAFollowerThatMissedTheDeletionSavesRecordsAboveItsHighWatermark(boolean missed)
             throws IOException {
         try (Node follower = new Node(2, time).image(2, 1, 1, 2, 1, 2)) {
             follower.produce(Acks.NONE, "only here");
             follower.flush();
-            follower.partition.undeleted(new Undeletion(RETURNED, false, missed));
+            follower.partition.undeleted(new Undeletion(RETURNED, false, missed, null));
             node.image(1, RETURNED, RETURNED, 1, 1);
 
             follower.image(1, RETURNED, RETURNED, 1, 1).catchUpWith(node);

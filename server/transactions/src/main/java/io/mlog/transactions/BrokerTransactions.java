@@ -42,6 +42,7 @@ public final class BrokerTransactions implements Feature {
                         broker.clock(),
                         broker.clock(),
                         producerIds,
+                        broker.log()::submit,
                         new MarkerWriter(broker.hosted(), groups::complete),
                         new KafkaTransactionPeers(broker.client()));
         coordinator = new TransactionCoordinator(context, broker.hosted());

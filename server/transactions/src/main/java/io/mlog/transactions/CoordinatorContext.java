@@ -1,12 +1,15 @@
 package io.mlog.transactions;
 
 import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.runtime.Timer;
 import io.mlog.services.transactions.ProducerIdentity;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -14,6 +17,7 @@ import java.util.function.Supplier;
  *
  * @param timer its one thread owns the coordinator's state, and may wait for a read from the disk
  * @param producerIds gives ids that nobody had before
+ * @param metadataLog submits a command, as {@code MetadataLog.submit} does
  */
 public record CoordinatorContext(
         int brokerId,
@@ -23,6 +27,7 @@ public record CoordinatorContext(
         InstantSource clock,
         DeletionClock deletionClock,
         Supplier<CompletableFuture<ProducerIdentity>> producerIds,
+        Function<MetadataCommand, CompletableFuture<CommandResult>> metadataLog,
         MarkerWriter markers,
         TransactionPeers peers) {
     /** Runs {@code task} on the owner, soon. */

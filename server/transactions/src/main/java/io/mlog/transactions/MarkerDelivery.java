@@ -1,19 +1,29 @@
 package io.mlog.transactions;
 
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.KeptTransactions;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionState;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.runtime.Retry;
 import io.mlog.services.transactions.MarkerCommand;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings the markers of one decided transaction to the leaders of its partitions, and tries each
- * until it is committed, its topic is deleted, or the coordinator ends. Owner: the coordinator's
- * thread.
+ * until it is committed, its topic is gone for good, or the coordinator ends. A marker follows its
+ * topic's ID to another name. For a deleted topic that is kept, the outcome goes into the metadata
+ * instead ({@link KeptTransactions}). Owner: the coordinator's thread.
  */
 final class MarkerDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
@@ -33,16 +44,24 @@ final class MarkerDelivery {
     private final CoordinatorContext context;
     private final Supplier<MetadataImage> metadata;
     private final Transaction transaction;
-    private final Set<TopicPartition> missing;
+    private final int statePartition;
+    private final Set<MarkerCommand> missing = new LinkedHashSet<>();
+
+    /** One metadata command serves all partitions of a deleted topic. */
+    private final Map<TopicId, CompletableFuture<Void>> recorded = new HashMap<>();
+
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long warnAtMs;
 
     MarkerDelivery(
-            CoordinatorContext context, Supplier<MetadataImage> metadata, Transaction transaction) {
+            CoordinatorContext context,
+            Supplier<MetadataImage> metadata,
+            Transaction transaction,
+            int statePartition) {
         this.context = context;
         this.metadata = metadata;
         this.transaction = transaction;
-        this.missing = new TreeSet<>(transaction.partitions());
+        this.statePartition = statePartition;
         this.warnAtMs = context.timer().nowMs() + WARN_AFTER_MS;
     }
 
@@ -50,7 +69,7 @@ final class MarkerDelivery {
         boolean commit = transaction.state() == TransactionState.PREPARE_COMMIT;
         boolean raisesEpoch = transaction.version() == TransactionVersion.V2;
         for (TopicPartition partition : transaction.partitions()) {
-            send(
+            MarkerCommand marker =
                     new MarkerCommand(
                             partition,
                             transaction.producerId(),
@@ -58,9 +77,17 @@ final class MarkerDelivery {
                             commit,
                             coordinatorEpoch,
                             raisesEpoch,
-                            serial),
-                    1);
+                            serial);
+            Set<TopicId> ids = transaction.idsOf(partition.topic());
+            if (ids.isEmpty()) {
+                missing.add(marker);
+            }
+            // The order of a set differs between runs, which the simulation cannot allow.
+            ids.stream()
+                    .sorted(Comparator.comparing(TopicId::toString))
+                    .forEach(id -> missing.add(marker.to(partition, id, -1)));
         }
+        missing.forEach(marker -> send(marker, 1));
         if (missing.isEmpty()) {
             context.execute(() -> done.complete(null));
         }
@@ -75,7 +102,7 @@ final class MarkerDelivery {
 
     /** The transaction with the partitions that lack their marker. */
     Transaction rest() {
-        return transaction.withPartitions(missing);
+        return transaction.withPartitions(missing.stream().map(MarkerCommand::partition).toList());
     }
 
     private void send(MarkerCommand marker, int attempt) {
@@ -88,25 +115,65 @@ final class MarkerDelivery {
 
     private CompletableFuture<Void> write(MarkerCommand marker) {
         MetadataImage image = metadata.get();
-        Optional<PartitionImage> partition = image.partition(marker.partition());
-        if (partition.isEmpty()) {
+        KeptTopic kept = image.kept().topics().get(marker.topicId());
+        if (kept != null) {
+            return image.kept().transactions().containsKey(kept.id())
+                    ? recordOutcome(kept, marker)
+                    : CompletableFuture.completedFuture(null);
+        }
+        int index = marker.partition().partition();
+        TopicImage topic = topicOf(marker, image).orElse(null);
+        if (topic == null || index >= topic.partitions().size()) {
             return CompletableFuture.completedFuture(null);
         }
-        BrokerImage leader = image.brokers().get(partition.get().leader());
+        PartitionImage partition = topic.partitions().get(index);
+        BrokerImage leader = image.brokers().get(partition.leader());
         if (leader == null) {
             return CompletableFuture.failedFuture(
                     new MlogException(
                             ErrorCode.LEADER_NOT_AVAILABLE, "the partition has no leader"));
         }
-        MarkerCommand addressed = marker.inLeaderEpoch(partition.get().leaderEpoch());
+        MarkerCommand addressed =
+                marker.to(
+                        new TopicPartition(topic.name(), index),
+                        topic.id(),
+                        partition.leaderEpoch());
         return leader.id() == context.brokerId()
                 ? context.markers().write(addressed)
                 : context.peers().write(leader, addressed);
     }
 
+    /** The name counts if the ID is unknown, as it can be after a restore. */
+    private static Optional<TopicImage> topicOf(MarkerCommand marker, MetadataImage image) {
+        return image.topic(marker.topicId()).or(() -> image.topic(marker.partition().topic()));
+    }
+
+    private CompletableFuture<Void> recordOutcome(KeptTopic kept, MarkerCommand marker) {
+        CompletableFuture<Void> result = recorded.get(kept.id());
+        if (result == null || result.isCompletedExceptionally()) {
+            var step =
+                    new KeptStep.EndTransaction(
+                            kept.id(),
+                            new KeptTransactions.Outcome(
+                                    marker.producerId(), kept.lastEpoch(), marker.commit()),
+                            statePartition,
+                            marker.coordinatorEpoch());
+            result =
+                    context.metadataLog()
+                            .apply(new MetadataCommand.ChangeKept(step))
+                            .thenAccept(response -> {
+                                if (response instanceof CommandResult.Refused rejection) {
+                                    throw rejection.toException();
+                                }
+                            });
+            recorded.put(kept.id(), result);
+        }
+        return result;
+    }
+
     private void answered(MarkerCommand marker, int attempt, @Nullable Throwable failure) {
         if (failure == null || isOvertaken(failure)) {
-            missing.remove(marker.partition());
+            missing.remove(marker);
             if (missing.isEmpty()) {
                 done.complete(null);
             }

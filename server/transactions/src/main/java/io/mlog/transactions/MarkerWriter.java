@@ -3,6 +3,7 @@ package io.mlog.transactions;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
@@ -28,7 +29,7 @@ public final class MarkerWriter {
     private final Function<MarkerCommand, CompletableFuture<Void>> groups;
     private final LinkedHashMap<Place, Attempt> last = new LinkedHashMap<>(); // guarded by this
 
-    private record Place(TopicPartition partition, long producerId) {}
+    private record Place(TopicPartition partition, TopicId topicId, long producerId) {}
 
     private record Attempt(MarkerCommand marker, CompletableFuture<Void> committed) {
         /**
@@ -58,6 +59,17 @@ public final class MarkerWriter {
         Partition partition = hosted.find(marker.partition());
         if (partition == null) {
             return CompletableFuture.failedFuture(hosted.refusal(marker.partition()));
+        }
+        if (!marker.topicId().equals(TopicId.ZERO)
+                && !marker.topicId().equals(partition.topicId())) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.NOT_LEADER,
+                            "%s has the topic ID %s on this broker, not %s"
+                                    .formatted(
+                                            marker.partition(),
+                                            partition.topicId(),
+                                            marker.topicId())));
         }
         if (marker.raisesEpoch() || marker.serial() == MarkerCommand.NO_SERIAL) {
             return append(partition, marker);
@@ -89,7 +101,8 @@ public final class MarkerWriter {
      * copy overtook it, it might be appended in the next transaction.
      */
     private synchronized Optional<CompletableFuture<Void>> enter(Attempt next) {
-        Place place = new Place(next.marker.partition(), next.marker.producerId());
+        Place place =
+                new Place(next.marker.partition(), next.marker.topicId(), next.marker.producerId());
         Attempt known = last.get(place);
         if (known != null && known.covers(next.marker)) {
             return Optional.of(known.committed);

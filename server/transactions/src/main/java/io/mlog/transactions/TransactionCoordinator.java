@@ -2,6 +2,7 @@ package io.mlog.transactions;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
@@ -9,6 +10,7 @@ import io.mlog.metrics.MetricSource;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
@@ -17,8 +19,11 @@ import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.coordinator.TopicLoads;
 import io.mlog.services.transactions.Enlistment;
 import io.mlog.services.transactions.ProducerIdentity;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -81,8 +86,9 @@ public final class TransactionCoordinator {
             TransactionVersion version) {
         return inTurn(() -> {
             TransactionRunner runner = runnerOf(producer.transactionalId());
-            partitions.forEach(this::requireKnown);
-            return runner.add(producer, partitions, version).thenRun(() -> {});
+            Map<String, Set<TopicId>> topicIds = new HashMap<>();
+            partitions.forEach(each -> topicIds.putAll(knownId(each, TopicId.ZERO)));
+            return runner.add(producer, partitions, topicIds, version).thenRun(() -> {});
         });
     }
 
@@ -90,12 +96,16 @@ public final class TransactionCoordinator {
         TransactionalProducer producer =
                 new TransactionalProducer(
                         asked.transactionalId(), asked.producerId(), asked.epoch());
-        return asked.adds()
-                ? add(producer, List.of(asked.partition()), TransactionVersion.V2)
-                : inTurn(() ->
-                        runnerOf(asked.transactionalId())
-                                .verify(producer, asked.partition())
-                                .thenRun(() -> {}));
+        TopicPartition partition = asked.partition();
+        return inTurn(() -> {
+            TransactionRunner runner = runnerOf(asked.transactionalId());
+            Map<String, Set<TopicId>> topicIds = knownId(partition, asked.topicId());
+            return (asked.adds()
+                            ? runner.add(
+                                    producer, List.of(partition), topicIds, TransactionVersion.V2)
+                            : runner.verify(producer, partition, topicIds))
+                    .thenRun(() -> {});
+        });
     }
 
     public CompletableFuture<ProducerIdentity> end(
@@ -108,28 +118,58 @@ public final class TransactionCoordinator {
     }
 
     public CompletableFuture<Transaction> describe(String id) {
-        return inTurn(() -> CompletableFuture.completedFuture(runnerOf(id).describe(id)));
+        return inTurn(() ->
+                CompletableFuture.completedFuture(withPresentNames(runnerOf(id).describe(id))));
     }
 
     public CompletableFuture<List<Transaction>> list() {
         return inTurn(() -> {
             followLeaderships();
             return CompletableFuture.completedFuture(
-                    runners.values().stream().flatMap(runner -> runner.all().stream()).toList());
+                    runners.values().stream()
+                            .flatMap(runner -> runner.all().stream())
+                            .map(this::withPresentNames)
+                            .toList());
         });
     }
 
     /**
-     * A partition that is unknown when its marker is due counts as deleted, so it must be known
-     * before.
+     * Tools compare partitions by name, and would report a renamed one's transaction as hanging.
      */
-    private void requireKnown(TopicPartition partition) {
-        if (image.partition(partition).isEmpty()) {
+    private Transaction withPresentNames(Transaction transaction) {
+        if (transaction.topicIds().isEmpty()) {
+            return transaction;
+        }
+        List<TopicPartition> present = new ArrayList<>();
+        for (TopicPartition each : transaction.partitions()) {
+            List<TopicPartition> found =
+                    transaction.idsOf(each.topic()).stream()
+                            .flatMap(id -> image.topic(id).stream())
+                            .filter(topic -> each.partition() < topic.partitions().size())
+                            .map(topic -> new TopicPartition(topic.name(), each.partition()))
+                            .toList();
+            present.addAll(found.isEmpty() ? List.of(each) : found);
+        }
+        return transaction.withPartitions(present);
+    }
+
+    /**
+     * A partition that is unknown when its marker is due counts as deleted, so it must be known
+     * before. Returns the ID of its topic by name.
+     *
+     * @param expected the ID that the partition's leader has, or zero
+     */
+    private Map<String, Set<TopicId>> knownId(TopicPartition partition, TopicId expected) {
+        TopicImage topic = image.topicsByName().get(partition.topic());
+        if (topic == null
+                || image.partition(partition).isEmpty()
+                || !(expected.equals(TopicId.ZERO) || expected.equals(topic.id()))) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     "the coordinator does not know partition " + partition);
         }
         StateTopic.refuseTransactionsIn(partition);
+        return Map.of(topic.name(), Set.of(topic.id()));
     }
 
     private <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> call) {

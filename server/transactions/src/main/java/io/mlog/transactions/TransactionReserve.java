@@ -8,6 +8,7 @@ import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Principals;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.memory.UserParts;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ final class TransactionReserve {
     private static final int ID_BYTES = 40;
 
     private static final int PARTITION_BYTES = 72;
+    private static final int TOPIC_ID_BYTES = 80;
     private static final int TRANSACTION_BYTES = 256;
 
     private final TransactionMachine machine;
@@ -95,9 +97,10 @@ final class TransactionReserve {
     Step add(
             TransactionalProducer producer,
             Set<TopicPartition> partitions,
+            Map<String, Set<TopicId>> topicIds,
             TransactionVersion version,
             long nowMs) {
-        Step step = machine.add(producer, partitions, version, nowMs);
+        Step step = machine.add(producer, partitions, topicIds, version, nowMs);
         if (!(step instanceof Step.Refused refused && isFull(refused))) {
             return step;
         }
@@ -105,6 +108,7 @@ final class TransactionReserve {
         String principal = userOf(producer.producerId());
         long bytes =
                 (machine.isActive(id) ? 0 : TRANSACTION_BYTES + 2L * id.length())
+                        + (long) TOPIC_ID_BYTES * topicIds.size()
                         + partitions.stream()
                                 .mapToLong(each -> PARTITION_BYTES + each.topic().length())
                                 .sum();
@@ -114,7 +118,7 @@ final class TransactionReserve {
                         2 * limitBytes - machine.usedBytes(),
                         limitBytes / RESERVE_DIVISOR)
                 ? withoutLimit(
-                        () -> machine.add(producer, partitions, version, nowMs),
+                        () -> machine.add(producer, partitions, topicIds, version, nowMs),
                         () ->
                                 transactions.claim(
                                         principal,

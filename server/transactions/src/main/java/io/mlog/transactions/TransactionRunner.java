@@ -10,6 +10,7 @@ import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.coordinator.PartitionLoad;
 import io.mlog.services.coordinator.TopicLoads;
@@ -27,6 +28,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +60,8 @@ final class TransactionRunner implements PartitionLoad.Target {
 
     private record Adder(TransactionalProducer producer, TransactionVersion version) {}
 
-    private record Addition(Set<TopicPartition> partitions, Request request) {}
+    private record Addition(
+            Set<TopicPartition> partitions, Map<String, Set<TopicId>> topicIds, Request request) {}
 
     private final TopicPartition name;
     private final StateLog log;
@@ -212,19 +216,28 @@ final class TransactionRunner implements PartitionLoad.Target {
     CompletableFuture<ProducerIdentity> add(
             TransactionalProducer producer,
             List<TopicPartition> partitions,
+            Map<String, Set<TopicId>> topicIds,
             TransactionVersion version) {
         Adder adder = new Adder(producer, version);
         Addition earlier = additions.get(adder);
         if (earlier != null && earlier.request.isHeld() && version == TransactionVersion.V2) {
             earlier.partitions.addAll(partitions);
+            topicIds.forEach((topic, ids) ->
+                    earlier.topicIds.merge(
+                            topic,
+                            ids,
+                            (first, second) ->
+                                    Stream.concat(first.stream(), second.stream())
+                                            .collect(Collectors.toSet())));
             return earlier.request.answer;
         }
         Set<TopicPartition> all = new TreeSet<>(partitions);
+        Map<String, Set<TopicId>> allIds = new HashMap<>(topicIds);
         Request request =
                 requests.open(
                         producer.transactionalId(),
-                        () -> reserve.add(producer, all, version, nowMs()));
-        Addition addition = new Addition(all, request);
+                        () -> reserve.add(producer, all, allIds, version, nowMs()));
+        Addition addition = new Addition(all, allIds, request);
         additions.put(adder, addition);
         request.answer.whenComplete((done, failure) -> additions.remove(adder, addition));
         attempt(request);
@@ -232,8 +245,12 @@ final class TransactionRunner implements PartitionLoad.Target {
     }
 
     CompletableFuture<ProducerIdentity> verify(
-            TransactionalProducer producer, TopicPartition partition) {
-        return ask(producer.transactionalId(), () -> machine.verify(producer, partition));
+            TransactionalProducer producer,
+            TopicPartition partition,
+            Map<String, Set<TopicId>> topicIds) {
+        return ask(
+                producer.transactionalId(),
+                () -> machine.verify(producer, partition, topicIds, nowMs()));
     }
 
     CompletableFuture<ProducerIdentity> end(
@@ -406,7 +423,8 @@ final class TransactionRunner implements PartitionLoad.Target {
             deadlinesMs.putIfAbsent(id, context.timer().nowMs() + transaction.leftMs(nowMs()));
         } else if (transaction.state().isPrepared()) {
             deadlinesMs.remove(id);
-            MarkerDelivery delivery = new MarkerDelivery(context, metadata, transaction);
+            MarkerDelivery delivery =
+                    new MarkerDelivery(context, metadata, transaction, name.partition());
             deliveries.put(id, delivery);
             delivery.done().thenRun(() -> complete(id));
             delivery.start(log.epoch(), ++lastSerial);

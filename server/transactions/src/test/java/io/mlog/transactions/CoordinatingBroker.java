@@ -2,9 +2,13 @@ package io.mlog.transactions;
 
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.ProducerStates;
@@ -41,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -54,7 +59,10 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
 
     record Sent(MarkerCommand marker, CompletableFuture<Void> answer) {}
 
+    record Submitted(MetadataCommand command, CompletableFuture<CommandResult> result) {}
+
     final List<Sent> sent = new ArrayList<>();
+    final List<Submitted> submitted = new ArrayList<>();
     final CoordinatorContext context;
     final TransactionCoordinator coordinator;
     final MemoryBudget memory = new MemoryBudget(1 << 30);
@@ -64,6 +72,7 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
     private final ManualTimer time = new ManualTimer();
     private final HostedPartitions hosted = new HostedPartitions();
     private final Map<String, TopicImage> topics = new HashMap<>();
+    private final List<MetadataRecord> changes = new ArrayList<>();
     private final DataDirectory directory;
     private long nextProducerId;
     private int partitionEpoch;
@@ -93,6 +102,10 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
                         () ->
                                 CompletableFuture.completedFuture(
                                         new ProducerIdentity(nextProducerId++, (short) 0)),
+                        command -> {
+                            submitted.add(new Submitted(command, new CompletableFuture<>()));
+                            return submitted.getLast().result();
+                        },
                         markers,
                         this);
         coordinator = new TransactionCoordinator(context, hosted);
@@ -185,20 +198,28 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
         publish();
     }
 
+    /** Changes the metadata that the coordinator sees, but not the hosted partitions. */
+    void change(MetadataRecord... records) {
+        changes.addAll(List.of(records));
+        publish();
+    }
+
     void publish() {
-        coordinator.acted(
+        MetadataImage initial =
                 new MetadataImage(
                         1,
                         1,
                         MetadataLevel.NEWEST,
                         "c",
                         topics,
-                        Map.of(),
+                        topics.values().stream()
+                                .collect(Collectors.toMap(TopicImage::id, TopicImage::name)),
                         Map.of(1, broker(1), 2, broker(2)),
                         3,
                         0,
                         Map.of(),
-                        AccessImage.EMPTY));
+                        AccessImage.EMPTY);
+        coordinator.acted(ImageReplay.replay(initial, changes));
         pass(0);
     }
 

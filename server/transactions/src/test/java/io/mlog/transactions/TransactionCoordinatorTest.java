@@ -14,6 +14,7 @@ import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.transactions.Enlistment;
 import io.mlog.services.transactions.MarkerCommand;
@@ -218,8 +219,15 @@ final class TransactionCoordinatorTest {
                                             .markers()
                                             .write(
                                                     new MarkerCommand(
-                                                            HERE, 0, (short) 0, true, 0, false,
-                                                            serial, 0))))
+                                                            HERE,
+                                                            0,
+                                                            (short) 0,
+                                                            true,
+                                                            0,
+                                                            false,
+                                                            serial,
+                                                            0,
+                                                            TopicId.ZERO))))
                     .isCompleted();
         }
 
@@ -229,7 +237,8 @@ final class TransactionCoordinatorTest {
     @Test
     void aCopyOfAMarkerWaitsForTheOneUnderWayAndRepeatsOneThatFailed() {
         MarkerWriter markers = broker.context.markers();
-        MarkerCommand marker = new MarkerCommand(HERE, 0, (short) 0, true, 0, false, 1, 0);
+        MarkerCommand marker =
+                new MarkerCommand(HERE, 0, (short) 0, true, 0, false, 1, 0, TopicId.ZERO);
         broker.lead(HERE, 0, 2);
         assertThat(refusal(markers.write(marker))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         broker.lead(HERE, 0, 1);

@@ -81,8 +81,9 @@ final class OurCoordinator {
             case Event.Init(var asker, var timeoutMs) ->
                     machine.init(request.id(), timeoutMs, asker.producerId(), asker.epoch(), nowMs);
             case Event.Add(var asker, var partitions, var version) ->
-                    machine.add(asker, partitions, version, nowMs);
-            case Event.Verify(var asker, var partition) -> machine.verify(asker, partition);
+                    machine.add(asker, partitions, Map.of(), version, nowMs);
+            case Event.Verify(var asker, var partition) ->
+                    machine.verify(asker, partition, Map.of(), nowMs);
             case Event.End(var asker, var commit, var version) ->
                     machine.end(asker, commit, version, nowMs);
         };

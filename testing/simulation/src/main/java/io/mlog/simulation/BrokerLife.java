@@ -195,6 +195,7 @@ final class BrokerLife {
                         machine.clock(),
                         DeletionClock.UNCHECKED,
                         new ProducerIds(seat)::next,
+                        seat::submit,
                         markers,
                         new SimulatedPeers(machine.id(), lifetime, machines));
         this.coordinator = new TransactionCoordinator(coordination, hosted);

@@ -267,7 +267,7 @@ record Mutant(
                     new Mutant(
                             "COMPLETE before all markers",
                             TRANSACTIONS + "MarkerDelivery.java",
-                            "missing.remove(marker.partition());",
+                            "missing.remove(marker);",
                             "missing.clear();",
                             "the next coordinator sends the marker that is missing",
                             1000),

@@ -594,7 +594,8 @@ public final class DiskPartitionStore implements PartitionStore {
                     new Undeletion(
                             returned.leaderEpoch(),
                             !returned.formerName().equals(name.topic()),
-                            foundAtStart.remove(new TopicIdPartition(topicId, name.partition()))));
+                            foundAtStart.remove(new TopicIdPartition(topicId, name.partition())),
+                            latestImage.kept().transactions().get(topicId)));
         }
         return partition;
     }

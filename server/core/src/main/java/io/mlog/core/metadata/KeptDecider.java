@@ -42,6 +42,8 @@ final class KeptDecider {
             case KeptStep.Confirm confirm ->
                     Decision.accept(confirm(image, confirm.brokerId(), confirm.ids()));
             case KeptStep.Erase erase -> Decision.accept(erase(image, erase));
+            case KeptStep.EndTransaction end ->
+                    Decision.accept(KeptTransactionDecider.end(image, end));
             case KeptStep.Undelete undelete ->
                     UndeleteDecider.undelete(RestoreDecider.unlessRestoring(image), undelete);
             case KeptStep.Adopt adopt ->
@@ -65,7 +67,10 @@ final class KeptDecider {
                         topic.configs(),
                         topic.partitions(),
                         image.remote().of(topic.id()));
-        return List.of(deleted, new KeptChanged(kept.id(), kept));
+        List<MetadataRecord> records =
+                new ArrayList<>(List.of(deleted, new KeptChanged(kept.id(), kept)));
+        records.addAll(KeptTransactionDecider.deletion(image, topic));
+        return List.copyOf(records);
     }
 
     /**

@@ -103,6 +103,7 @@ final class UndeleteDecider {
                     new MetadataRecord.PartitionCreated(
                             name, partition(image, kept, i, partitions.get(i).brokers(), epoch)));
         }
+        records.addAll(KeptTransactionDecider.undeletion(image, kept, partitions, epoch));
         kept.remote()
                 .forEach((partition, log) ->
                         records.add(

@@ -360,6 +360,12 @@ public final class ProducerStates {
         return entry != null && entry.isInTransaction() ? entry.epoch : ProducerEntry.NONE;
     }
 
+    /** The first offset of the producer's open transaction; -1 when it has none. */
+    public long openOffset(long producerId) {
+        ProducerEntry entry = unstable == null ? null : producers.find(producerId);
+        return entry == null ? ProducerEntry.NONE : entry.openOffset;
+    }
+
     /** The coordinator epoch of the producer's last marker; -1 without one. */
     public int coordinatorEpoch(long producerId) {
         ProducerEntry entry = producers.find(producerId);
@@ -518,13 +524,10 @@ public final class ProducerStates {
         }
     }
 
-    /** Whether the producer has batches, all below {@code offset}, and no open transaction. */
-    public boolean isIdleFrom(long producerId, long offset) {
+    /** Whether the producer has batches, all below {@code offset}. */
+    public boolean wroteOnlyBelow(long producerId, long offset) {
         ProducerEntry entry = producers.find(producerId);
-        return entry != null
-                && !entry.isInTransaction()
-                && entry.batches > 0
-                && entry.lastBelow(Long.MAX_VALUE) < offset;
+        return entry != null && entry.batches > 0 && entry.lastBelow(Long.MAX_VALUE) < offset;
     }
 
     /** Forgets a producer that has no open transaction. */

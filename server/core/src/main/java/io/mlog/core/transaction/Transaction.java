@@ -1,11 +1,17 @@
 package io.mlog.core.transaction;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A transactional id with its producer and its latest transaction: one record of {@code
@@ -20,6 +26,8 @@ import java.util.TreeSet;
  * @param previousEpoch the epoch with which a repeated init may come, or -1; the log does not keep
  *     it
  * @param nextProducerId what replaces the producer id once the markers are written, or -1
+ * @param topicIds by name, the topics that may have records of the transaction. A name has several
+ *     if its topic was replaced, and none in a record of release 0.4.0.
  */
 public record Transaction(
         String id,
@@ -33,7 +41,8 @@ public record Transaction(
         TransactionVersion version,
         long previousProducerId,
         short previousEpoch,
-        long nextProducerId) {
+        long nextProducerId,
+        Map<String, Set<TopicId>> topicIds) {
     /** No producer id, no epoch, no time. */
     static final short NONE = -1;
 
@@ -44,6 +53,37 @@ public record Transaction(
 
     public Transaction {
         partitions = List.copyOf(new TreeSet<>(partitions));
+        topicIds = Map.copyOf(topicIds);
+    }
+
+    /** A transaction without topic IDs. */
+    public Transaction(
+            String id,
+            long producerId,
+            short epoch,
+            int timeoutMs,
+            TransactionState state,
+            List<TopicPartition> partitions,
+            long startMs,
+            long updatedMs,
+            TransactionVersion version,
+            long previousProducerId,
+            short previousEpoch,
+            long nextProducerId) {
+        this(
+                id,
+                producerId,
+                epoch,
+                timeoutMs,
+                state,
+                partitions,
+                startMs,
+                updatedMs,
+                version,
+                previousProducerId,
+                previousEpoch,
+                nextProducerId,
+                Map.of());
     }
 
     static Transaction first(String id, long producerId, int timeoutMs, long nowMs) {
@@ -76,7 +116,8 @@ public record Transaction(
                 version,
                 previousProducerId,
                 previousEpoch,
-                nextProducerId);
+                nextProducerId,
+                topicIds);
     }
 
     /**
@@ -100,6 +141,16 @@ public record Transaction(
 
     boolean includes(TopicPartition partition) {
         return Collections.binarySearch(partitions, partition) >= 0;
+    }
+
+    boolean includes(Map<String, Set<TopicId>> topics) {
+        return topics.entrySet().stream()
+                .allMatch(each -> idsOf(each.getKey()).containsAll(each.getValue()));
+    }
+
+    /** The IDs of the topics that had this name when the transaction wrote to them. */
+    public Set<TopicId> idsOf(String topic) {
+        return topicIds.getOrDefault(topic, Set.of());
     }
 
     boolean isExhausted() {
@@ -130,9 +181,19 @@ public record Transaction(
                 NONE);
     }
 
-    Transaction extended(Collection<TopicPartition> added, TransactionVersion by, long nowMs) {
+    Transaction extended(
+            Collection<TopicPartition> added,
+            Map<String, Set<TopicId>> addedIds,
+            TransactionVersion by,
+            long nowMs) {
         List<TopicPartition> all = new ArrayList<>(partitions);
         all.addAll(added);
+        Map<String, Set<TopicId>> ids = new HashMap<>(topicIds);
+        addedIds.forEach((topic, more) ->
+                ids.put(
+                        topic,
+                        Stream.concat(idsOf(topic).stream(), more.stream())
+                                .collect(Collectors.toUnmodifiableSet())));
         return new Transaction(
                 id,
                 producerId,
@@ -145,7 +206,8 @@ public record Transaction(
                 by,
                 producerId,
                 previousEpoch,
-                NONE);
+                NONE,
+                ids);
     }
 
     Transaction prepared(boolean commit, TransactionVersion by, long successorId, long nowMs) {
@@ -162,7 +224,8 @@ public record Transaction(
                 by,
                 producerId,
                 raise ? epoch : previousEpoch,
-                successorId);
+                successorId,
+                topicIds);
     }
 
     Transaction completed(long nowMs) {

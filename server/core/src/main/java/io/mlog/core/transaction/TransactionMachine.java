@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.producer.ProducerStates;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +98,7 @@ public final class TransactionMachine {
     public Step add(
             TransactionalProducer producer,
             Collection<TopicPartition> partitions,
+            Map<String, Set<TopicId>> topicIds,
             TransactionVersion version,
             long nowMs) {
         String id = producer.transactionalId();
@@ -109,7 +113,8 @@ public final class TransactionMachine {
             return Refusals.stranger(current, producer);
         }
         if (current.state() == TransactionState.ONGOING
-                && partitions.stream().allMatch(current::includes)) {
+                && partitions.stream().allMatch(current::includes)
+                && current.includes(topicIds)) {
             return current.done();
         }
         if (current.state() == TransactionState.ONGOING) {
@@ -120,14 +125,21 @@ public final class TransactionMachine {
         } else if (!memory.admitsTransaction(table)) {
             return Refusals.tooManyOpen("the new transaction", id, memory.limitBytes());
         }
-        return propose(Step.Write.of(current.extended(partitions, version, nowMs)));
+        return propose(Step.Write.of(current.extended(partitions, topicIds, version, nowMs)));
     }
 
     /**
      * Whether the partition is in the producer's transaction. A pending record is not waited for:
      * should it end the transaction, its marker breaks the guard of the leader that asks.
+     *
+     * <p>A producer of version 1 adds a name only once, so a topic that has taken the name since is
+     * added here.
      */
-    public Step verify(TransactionalProducer producer, TopicPartition partition) {
+    public Step verify(
+            TransactionalProducer producer,
+            TopicPartition partition,
+            Map<String, Set<TopicId>> topicIds,
+            long nowMs) {
         Transaction current = table.find(producer.transactionalId());
         if (current == null) {
             return Refusals.unmapped(producer.transactionalId());
@@ -138,7 +150,12 @@ public final class TransactionMachine {
         if (current.state().isPrepared()) {
             return Refusals.busy(current.id());
         }
-        return current.includes(partition) ? current.done() : Refusals.notAdded(current, partition);
+        if (!current.includes(partition)) {
+            return Refusals.notAdded(current, partition);
+        }
+        return current.includes(topicIds)
+                ? current.done()
+                : add(producer, List.of(partition), topicIds, current.version(), nowMs);
     }
 
     /** EndTxn. Once its record is committed, the markers are due, and then {@link #complete}. */

@@ -2,12 +2,16 @@ package io.mlog.core.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * tag 2   int16   transaction version, if 2
  * </pre>
  *
- * Reading skips unknown tags, does not move the buffer's position, and throws {@link
+ * A topic has the tag 10000, which is mlog's own: an int32 count, and that many topic IDs.
+ *
+ * <p>Reading skips unknown tags, does not move the buffer's position, and throws {@link
  * IllegalArgumentException} for bytes that are no such record.
  */
 public final class TransactionRecords {
@@ -41,6 +47,10 @@ public final class TransactionRecords {
     private static final int PREVIOUS_ID_TAG = 0;
     private static final int NEXT_ID_TAG = 1;
     private static final int VERSION_TAG = 2;
+    private static final int TOPIC_IDS_TAG = 10_000;
+    private static final Comparator<TopicId> BY_BITS =
+            Comparator.comparingLong(TopicId::mostSignificantBits)
+                    .thenComparingLong(TopicId::leastSignificantBits);
     private static final List<TransactionState> STATES_BY_CODE =
             List.of(
                     TransactionState.EMPTY,
@@ -86,7 +96,7 @@ public final class TransactionRecords {
         if (transaction.state() == TransactionState.EMPTY) {
             out.length(-1);
         } else {
-            writePartitions(out, transaction.partitions());
+            writePartitions(out, transaction);
         }
         out.int64(transaction.updatedMs());
         out.int64(transaction.startMs());
@@ -103,7 +113,8 @@ public final class TransactionRecords {
         }
         int timeoutMs = in.int32();
         TransactionState state = state(in.int8());
-        List<TopicPartition> partitions = readPartitions(in);
+        Map<String, Set<TopicId>> topicIds = new HashMap<>();
+        List<TopicPartition> partitions = readPartitions(in, topicIds);
         long updatedMs = in.int64();
         long startMs = in.int64();
         Map<Integer, RecordReader> tags = in.tags();
@@ -120,12 +131,13 @@ public final class TransactionRecords {
                 version(tags.get(VERSION_TAG)),
                 producerId(tags.get(PREVIOUS_ID_TAG)),
                 Transaction.NONE,
-                producerId(tags.get(NEXT_ID_TAG)));
+                producerId(tags.get(NEXT_ID_TAG)),
+                topicIds);
     }
 
-    private static void writePartitions(RecordWriter out, List<TopicPartition> partitions) {
+    private static void writePartitions(RecordWriter out, Transaction transaction) {
         Map<String, List<Integer>> topics = new TreeMap<>();
-        for (TopicPartition each : partitions) {
+        for (TopicPartition each : transaction.partitions()) {
             topics.computeIfAbsent(each.topic(), topic -> new ArrayList<>()).add(each.partition());
         }
         out.length(topics.size());
@@ -133,8 +145,28 @@ public final class TransactionRecords {
             out.string(topic.getKey());
             out.length(topic.getValue().size());
             topic.getValue().forEach(out::int32);
-            out.varint(0); // a topic has no tags
+            writeTopicIds(out, transaction.idsOf(topic.getKey()));
         }
+    }
+
+    private static void writeTopicIds(RecordWriter out, Set<TopicId> ids) {
+        out.varint(ids.isEmpty() ? 0 : 1);
+        if (!ids.isEmpty()) {
+            out.tag(TOPIC_IDS_TAG, Integer.BYTES + ids.size() * 2 * Long.BYTES);
+            out.int32(ids.size());
+            for (TopicId id : ids.stream().sorted(BY_BITS).toList()) {
+                out.int64(id.mostSignificantBits());
+                out.int64(id.leastSignificantBits());
+            }
+        }
+    }
+
+    private static Set<TopicId> readTopicIds(RecordReader field) {
+        List<TopicId> ids = new ArrayList<>();
+        for (int left = field.int32(); left > 0; left--) {
+            ids.add(new TopicId(field.int64(), field.int64()));
+        }
+        return Set.copyOf(ids);
     }
 
     private static void writeTags(RecordWriter out, Transaction transaction) {
@@ -165,14 +197,18 @@ public final class TransactionRecords {
         };
     }
 
-    private static List<TopicPartition> readPartitions(RecordReader in) {
+    private static List<TopicPartition> readPartitions(
+            RecordReader in, Map<String, Set<TopicId>> topicIds) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (int topics = in.count(); topics > 0; topics--) {
             String topic = in.string();
             for (int left = in.count(); left > 0; left--) {
                 partitions.add(new TopicPartition(topic, in.int32()));
             }
-            in.tags();
+            RecordReader ids = in.tags().get(TOPIC_IDS_TAG);
+            if (ids != null) {
+                topicIds.put(topic, readTopicIds(ids));
+            }
         }
         return partitions;
     }

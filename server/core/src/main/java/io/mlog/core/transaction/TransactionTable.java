@@ -1,10 +1,12 @@
 package io.mlog.core.transaction;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,9 @@ final class TransactionTable {
 
     /** A partition and its topic's name without the characters. */
     private static final int PARTITION_BYTES = 72;
+
+    /** A topic ID, with its set and its entry in a map. */
+    private static final int TOPIC_ID_BYTES = 80;
 
     private final Map<String, Step.Write> pending = new TreeMap<>();
     private final Map<String, Transaction> open = new TreeMap<>();
@@ -137,6 +142,9 @@ final class TransactionTable {
         long bytes = ID_BYTES + 2L * transaction.id().length();
         for (TopicPartition partition : transaction.partitions()) {
             bytes += PARTITION_BYTES + partition.topic().length();
+        }
+        for (Set<TopicId> ids : transaction.topicIds().values()) {
+            bytes += (long) TOPIC_ID_BYTES * ids.size();
         }
         return bytes;
     }

@@ -5,6 +5,7 @@ import static io.mlog.core.transaction.TransactionVersion.V2;
 import io.mlog.core.clock.DeletionClock;
 import io.mlog.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +69,11 @@ final class Coordinator {
     }
 
     Step add(long producerId, int epoch, TopicPartition partition) {
-        return machine.add(producer(producerId, epoch), List.of(partition), V2, nowMs);
+        return machine.add(producer(producerId, epoch), List.of(partition), Map.of(), V2, nowMs);
     }
 
     Step verify(long producerId, int epoch, TopicPartition partition) {
-        return machine.verify(producer(producerId, epoch), partition);
+        return machine.verify(producer(producerId, epoch), partition, Map.of(), nowMs);
     }
 
     Step end(long producerId, int epoch, boolean commit, TransactionVersion version) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,10 +93,16 @@ public final class FieldReader {
         return elements;
     }
 
-    /** The end of a structure: tagged fields, which none of these requests has, are skipped. */
+    /** The end of a structure: its tagged fields are skipped. */
     public void end() {
+        endWithFirstTaggedField();
+    }
+
+    /** As {@link #end}, and returns the first tagged field if there is one. */
+    public List<RawTaggedField> endWithFirstTaggedField() {
+        List<RawTaggedField> first = new ArrayList<>(0);
         if (!flexible) {
-            return;
+            return first;
         }
         int count = in.readUnsignedVarint();
         int remaining = in.remaining();
@@ -107,7 +114,9 @@ public final class FieldReader {
         }
         for (int i = 0; i < count; i++) {
             int tag = in.readUnsignedVarint();
-            in.readUnknownTaggedField(new ArrayList<>(1), tag, in.readUnsignedVarint());
+            in.readUnknownTaggedField(
+                    i == 0 ? first : new ArrayList<>(1), tag, in.readUnsignedVarint());
         }
+        return first;
     }
 }

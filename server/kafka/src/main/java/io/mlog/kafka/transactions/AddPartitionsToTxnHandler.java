@@ -138,7 +138,8 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
                                                 producer.producerId(),
                                                 producer.epoch(),
                                                 NamedPartitions.partition(topic, index),
-                                                !entry.verifyOnly())),
+                                                !entry.verifyOnly(),
+                                                entry.topicId())),
                         true);
     }
 

@@ -3,6 +3,7 @@ package io.mlog.kafka.transactions;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.kafka.api.FieldReader;
 import io.mlog.kafka.api.NamedPartitions;
+import io.mlog.model.TopicId;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
@@ -19,7 +20,10 @@ record AddPartitionsToTxnRequest(List<Entry> entries) {
     static final short FIRST_OF_BROKERS = 4;
 
     record Entry(
-            TransactionalProducer producer, boolean verifyOnly, List<NamedPartitions> topics) {}
+            TransactionalProducer producer,
+            boolean verifyOnly,
+            List<NamedPartitions> topics,
+            TopicId topicId) {}
 
     static AddPartitionsToTxnRequest read(Readable in, short version) {
         FieldReader fields = new FieldReader(in, ApiKeys.ADD_PARTITIONS_TO_TXN, version);
@@ -32,12 +36,10 @@ record AddPartitionsToTxnRequest(List<Entry> entries) {
     }
 
     private static Entry entry(FieldReader fields, boolean ofBroker) {
-        Entry entry =
-                new Entry(
-                        new TransactionalProducer(fields.string(), fields.int64(), fields.int16()),
-                        ofBroker && fields.bool(),
-                        fields.list(() -> NamedPartitions.read(fields)));
-        fields.end();
-        return entry;
+        return new Entry(
+                new TransactionalProducer(fields.string(), fields.int64(), fields.int16()),
+                ofBroker && fields.bool(),
+                fields.list(() -> NamedPartitions.read(fields)),
+                TopicIdField.in(fields.endWithFirstTaggedField()));
     }
 }

@@ -35,6 +35,7 @@ public final class EnlistmentCodec implements CallCodec<Enlistment> {
                             new AddPartitionsToTxnTopic()
                                     .setName(call.partition().topic())
                                     .setPartitions(List.of(call.partition().partition())));
+            entry.unknownTaggedFields().add(TopicIdField.of(call.topicId()));
             body.transactions().add(entry);
         }
         return PeerFrame.request(CLIENT_ID, correlationId, body, VERSION);

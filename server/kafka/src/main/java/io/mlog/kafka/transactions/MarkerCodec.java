@@ -57,6 +57,7 @@ public final class MarkerCodec implements CallCodec<MarkerCommand> {
                                         .putLong(marker.serial())
                                         .putInt(marker.leaderEpoch())
                                         .array()));
+        entry.unknownTaggedFields().add(TopicIdField.of(marker.topicId()));
         return entry;
     }
 
@@ -75,7 +76,8 @@ public final class MarkerCodec implements CallCodec<MarkerCommand> {
                 entry.coordinatorEpoch(),
                 entry.transactionVersion() >= RAISES_EPOCH,
                 ours.map(field -> field.getLong(0)).orElse(MarkerCommand.NO_SERIAL),
-                ours.map(field -> field.getInt(Long.BYTES)).orElse(-1));
+                ours.map(field -> field.getInt(Long.BYTES)).orElse(-1),
+                TopicIdField.in(entry.unknownTaggedFields()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mlog.services.transactions;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 
 /**
@@ -10,6 +11,7 @@ import io.mlog.model.TopicPartition;
  * @param serial rises with each transaction that a coordinator ends in its epoch, and so tells a
  *     repeated marker from the next one; {@link #NO_SERIAL} from an admin client
  * @param leaderEpoch the partition's leadership for which it is meant; counts only with a serial
+ * @param topicId the topic for which it is meant; zero for the topic that has the name now
  */
 public record MarkerCommand(
         TopicPartition partition,
@@ -19,7 +21,8 @@ public record MarkerCommand(
         int coordinatorEpoch,
         boolean raisesEpoch,
         long serial,
-        int leaderEpoch) {
+        int leaderEpoch,
+        TopicId topicId) {
     public static final long NO_SERIAL = -1;
 
     /** One that is not addressed to a leadership. */
@@ -31,11 +34,21 @@ public record MarkerCommand(
             int coordinatorEpoch,
             boolean raisesEpoch,
             long serial) {
-        this(partition, producerId, epoch, commit, coordinatorEpoch, raisesEpoch, serial, -1);
+        this(
+                partition,
+                producerId,
+                epoch,
+                commit,
+                coordinatorEpoch,
+                raisesEpoch,
+                serial,
+                -1,
+                TopicId.ZERO);
     }
 
-    public MarkerCommand inLeaderEpoch(int meant) {
+    /** The same marker for one leadership of one partition. */
+    public MarkerCommand to(TopicPartition name, TopicId id, int meant) {
         return new MarkerCommand(
-                partition, producerId, epoch, commit, coordinatorEpoch, raisesEpoch, serial, meant);
+                name, producerId, epoch, commit, coordinatorEpoch, raisesEpoch, serial, meant, id);
     }
 }

@@ -49,6 +49,7 @@ class UndeletedProducersTest {
                 send(idempotent, "orders", "meanwhile".getBytes(UTF_8));
                 undelete(broker, "orders", "rescued");
                 send(idempotent, "rescued", "after".getBytes(UTF_8));
+                transactional.abortTransaction();
 
                 assertThat(readCommitted(broker, "rescued", 2)).containsExactly("before", "after");
             }

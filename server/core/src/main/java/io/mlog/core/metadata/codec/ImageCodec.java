@@ -181,6 +181,9 @@ public final class ImageCodec {
         if (image.level() >= MetadataLevel.KEPT_TOPICS) {
             KeptFields.put(image.kept(), out);
         }
+        if (image.level() >= MetadataLevel.KEPT_TRANSACTIONS) {
+            KeptFields.putTransactions(image.kept(), out);
+        }
         return out.bytes();
     }
 
@@ -230,6 +233,9 @@ public final class ImageCodec {
                 level >= MetadataLevel.LINKS ? LinkFields.takeImage(in) : LinksImage.EMPTY;
         KeptImage kept =
                 level >= MetadataLevel.KEPT_TOPICS ? KeptFields.takeImage(in) : KeptImage.EMPTY;
+        if (level >= MetadataLevel.KEPT_TRANSACTIONS) {
+            kept = kept.withTransactions(KeptFields.takeTransactions(in));
+        }
         in.end();
         ClusterDefaults.InEffect inEffect = defaults.inEffect(level, configs);
         return new MetadataImage(

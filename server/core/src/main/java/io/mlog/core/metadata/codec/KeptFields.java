@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptImage.Discarded;
 import io.mlog.core.metadata.image.KeptImage.Returned;
 import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.KeptTransactions;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicId;
@@ -15,7 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * The fields of the {@link KeptImage} and of its steps, from metadata version 12 on. The image is
- * three maps by topic ID. A step and a cause begin with a byte for their kind.
+ * three maps by topic ID, and a fourth from version 13 on. A step and a cause begin with a byte for
+ * their kind.
  */
 final class KeptFields {
     private static final int ID_BYTES = 2 * Long.BYTES;
@@ -29,6 +31,7 @@ final class KeptFields {
     private static final int UNDELETE = 3;
     private static final int ADOPT = 4;
     private static final int ERASE = 5;
+    private static final int END_TRANSACTION = 6;
 
     private KeptFields() {}
 
@@ -73,6 +76,41 @@ final class KeptFields {
                         ID_BYTES,
                         in::takeTopicId,
                         () -> new Returned(in.takeText(), in.takeLong(), in.takeInt())));
+    }
+
+    static void putTransactions(KeptImage kept, FieldWriter out) {
+        putById(
+                kept.transactions(),
+                transactions -> {
+                    out.putMap(
+                            transactions.abortBelow(),
+                            (partition, epoch) -> {
+                                out.putInt(partition);
+                                out.putInt(epoch);
+                            });
+                    out.putList(transactions.outcomes(), outcome -> put(outcome, out));
+                },
+                out);
+    }
+
+    static Map<TopicId, KeptTransactions> takeTransactions(FieldReader in) {
+        return in.takeMap(
+                ID_BYTES,
+                in::takeTopicId,
+                () ->
+                        new KeptTransactions(
+                                in.takeMap(2 * Integer.BYTES, in::takeInt, in::takeInt),
+                                in.takeList(Long.BYTES, () -> takeOutcome(in))));
+    }
+
+    private static void put(KeptTransactions.Outcome outcome, FieldWriter out) {
+        out.putLong(outcome.producerId());
+        out.putInt(outcome.lastEpoch());
+        out.putByte(outcome.commit() ? 1 : 0);
+    }
+
+    private static KeptTransactions.Outcome takeOutcome(FieldReader in) {
+        return new KeptTransactions.Outcome(in.takeLong(), in.takeInt(), in.takeFlag());
     }
 
     private static <V> void putById(Map<TopicId, V> map, Consumer<V> put, FieldWriter out) {
@@ -166,6 +204,13 @@ final class KeptFields {
                             out.putLong(floor.offset());
                         });
             }
+            case KeptStep.EndTransaction end -> {
+                out.putByte(END_TRANSACTION);
+                out.putTopicId(end.topic());
+                put(end.outcome(), out);
+                out.putInt(end.statePartition());
+                out.putInt(end.coordinatorEpoch());
+            }
             case KeptStep.Undelete undelete -> {
                 out.putByte(UNDELETE);
                 out.putTopicId(undelete.id());
@@ -200,6 +245,9 @@ final class KeptFields {
                                                     in.takeTopicId(),
                                                     in.takeInt(),
                                                     in.takeLong())));
+            case END_TRANSACTION ->
+                    new KeptStep.EndTransaction(
+                            in.takeTopicId(), takeOutcome(in), in.takeInt(), in.takeInt());
             case UNDELETE ->
                     new KeptStep.Undelete(in.takeTopicId(), in.takeText(), takeHolders(in));
             case ADOPT ->

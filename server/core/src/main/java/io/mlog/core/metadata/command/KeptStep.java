@@ -1,5 +1,6 @@
 package io.mlog.core.metadata.command;
 
+import io.mlog.core.metadata.image.KeptTransactions;
 import io.mlog.model.TopicId;
 import java.util.List;
 
@@ -49,6 +50,18 @@ public sealed interface KeptStep {
 
     /** The first offset of a live topic's partition that may come back. */
     record Floor(TopicId topic, int partition, long offset) {}
+
+    /**
+     * Replaces the markers of a transaction in a deleted topic. Rejected once the topic is back.
+     *
+     * @param statePartition the coordinator's partition of {@code __transaction_state}
+     */
+    record EndTransaction(
+            TopicId topic,
+            KeptTransactions.Outcome outcome,
+            int statePartition,
+            int coordinatorEpoch)
+            implements KeptStep {}
 
     /** Turns an entry into a topic. The outcome is that topic, also if it has come back before. */
     record Undelete(TopicId id, String name, List<Holders> partitions) implements KeptStep {

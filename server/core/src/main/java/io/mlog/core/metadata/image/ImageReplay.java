@@ -138,6 +138,7 @@ public final class ImageReplay {
             case MetadataRecord.KeptChanged changed -> kept.put(changed);
             case MetadataRecord.DiscardChanged changed -> kept.put(changed);
             case MetadataRecord.TopicReturned returned -> kept.put(returned);
+            case MetadataRecord.KeptTransactionsChanged changed -> kept.put(changed);
             case MetadataRecord.LinkChanged changed -> links.put(changed.link());
             case MetadataRecord.LinkDeleted deleted -> links.removeLink(deleted.name());
             case MetadataRecord.LinkedTopicChanged changed -> links.put(changed.topic());

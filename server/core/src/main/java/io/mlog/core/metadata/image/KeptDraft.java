@@ -12,6 +12,7 @@ final class KeptDraft {
     private final Map<TopicId, KeptImage.@Nullable Discarded> discarded = new HashMap<>();
     private final Map<TopicId, KeptImage.@Nullable Returned> returned = new HashMap<>();
     private final Map<TopicId, @Nullable TopicId> retentions = new HashMap<>();
+    private final Map<TopicId, @Nullable KeptTransactions> transactions = new HashMap<>();
 
     KeptDraft(KeptImage before) {
         this.before = before;
@@ -28,26 +29,42 @@ final class KeptDraft {
 
     void put(MetadataRecord.DiscardChanged change) {
         discarded.put(change.id(), change.discarded());
+        forgetTransactions(change.id());
     }
 
     void put(MetadataRecord.TopicReturned change) {
         returned.put(change.id(), change.returned());
     }
 
+    void put(MetadataRecord.KeptTransactionsChanged change) {
+        transactions.put(change.id(), change.transactions());
+    }
+
+    private void forgetTransactions(TopicId id) {
+        if (before.transactions().containsKey(id)) {
+            transactions.put(id, null);
+        }
+    }
+
     void topicDeleted(TopicId id) {
+        forgetTransactions(id);
         if (before.returned().containsKey(id)) {
             returned.put(id, null);
         }
     }
 
     KeptImage image() {
-        if (topics.isEmpty() && discarded.isEmpty() && returned.isEmpty()) {
+        if (topics.isEmpty()
+                && discarded.isEmpty()
+                && returned.isEmpty()
+                && transactions.isEmpty()) {
             return before;
         }
         return new KeptImage(
                 SharedMap.copyOf(before.topics()).with(topics),
                 SharedMap.copyOf(before.discarded()).with(discarded),
                 SharedMap.copyOf(before.returned()).with(returned),
-                SharedMap.copyOf(before.retentions()).with(retentions));
+                SharedMap.copyOf(before.retentions()).with(retentions),
+                SharedMap.copyOf(before.transactions()).with(transactions));
     }
 }

@@ -15,12 +15,14 @@ import java.util.Set;
  * @param discarded the evidence by which brokers delete kept data
  * @param returned the live topics that were undeleted
  * @param retentions the ID of each {@link KeptTopic.Retention} entry by its source; derived
+ * @param transactions of deleted and of undeleted topics
  */
 public record KeptImage(
         Map<TopicId, KeptTopic> topics,
         Map<TopicId, Discarded> discarded,
         Map<TopicId, Returned> returned,
-        Map<TopicId, TopicId> retentions) {
+        Map<TopicId, TopicId> retentions,
+        Map<TopicId, KeptTransactions> transactions) {
     public static final KeptImage EMPTY = of(Map.of(), Map.of(), Map.of());
 
     /** The cluster-wide setting for the period. */
@@ -66,6 +68,7 @@ public record KeptImage(
         discarded = SharedMap.copyOf(discarded);
         returned = SharedMap.copyOf(returned);
         retentions = SharedMap.copyOf(retentions);
+        transactions = SharedMap.copyOf(transactions);
     }
 
     /** An image that does not follow from another one; visits every entry. */
@@ -77,7 +80,11 @@ public record KeptImage(
         topics.values().stream()
                 .filter(topic -> topic.cause() instanceof KeptTopic.Retention)
                 .forEach(topic -> retentions.put(topic.source(), topic.id()));
-        return new KeptImage(topics, discarded, returned, retentions);
+        return new KeptImage(topics, discarded, returned, retentions, Map.of());
+    }
+
+    public KeptImage withTransactions(Map<TopicId, KeptTransactions> other) {
+        return new KeptImage(topics, discarded, returned, retentions, other);
     }
 
     /** How long removed records are kept; 0 if deletions are final. */

@@ -69,6 +69,11 @@ public record KeptTopic(
         return cause instanceof Retention retention ? retention.source() : id;
     }
 
+    /** The highest leader epoch before the change. A later deletion has a higher one. */
+    public int lastEpoch() {
+        return partitions.stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0);
+    }
+
     /** When the entry expires. An undated entry counts from {@code nowMs}. */
     public long untilMs(long windowMs, long nowMs) {
         return (sinceMs == UNDATED ? nowMs : sinceMs) + windowMs;

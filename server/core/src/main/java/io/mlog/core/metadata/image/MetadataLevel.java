@@ -119,6 +119,9 @@ public final class MetadataLevel {
     /** From this level on a share group's state epochs are above its group epoch, and unique. */
     public static final int UNIQUE_STATE_EPOCHS = 13;
 
+    /** From this level on transactions outlast a topic's deletion ({@link KeptTransactions}). */
+    public static final int KEPT_TRANSACTIONS = 13;
+
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;
 

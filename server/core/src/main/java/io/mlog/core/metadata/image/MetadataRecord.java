@@ -192,6 +192,10 @@ public sealed interface MetadataRecord {
     /** The topic that the same command has created is an undeleted one. */
     record TopicReturned(TopicId id, KeptImage.Returned returned) implements MetadataRecord {}
 
+    /** What is known about the open transactions of a deleted or undeleted topic has changed. */
+    record KeptTransactionsChanged(TopicId id, KeptTransactions transactions)
+            implements MetadataRecord {}
+
     /** Users, ACLs or quotas changed. */
     record AccessChanged(List<AccessEdit> edits) implements MetadataRecord {}
 }
