@@ -10,7 +10,6 @@ import io.mlog.services.coordinator.CoordinatorLog;
 import io.mlog.services.runtime.Retry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -39,7 +37,6 @@ import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.share.persister.TopicData;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,21 +158,7 @@ final class KeptPartition {
         return false;
     }
 
-    private CompletableFuture<?> move(Move move) {
-        if (!kept.topics().exists(move.topic().name())) {
-            return move(move, null);
-        }
-        return context.runtime
-                .get()
-                .scheduleReadOperation(
-                        "read-kept-offsets",
-                        name,
-                        (shard, committed) -> steps(shard).offsets(move.topic(), committed))
-                .thenCompose(committed -> move(move, committed));
-    }
-
-    private CompletableFuture<Void> move(
-            Move move, @Nullable Map<String, List<OffsetFetchResponsePartitions>> committed) {
+    private CompletableFuture<Void> move(Move move) {
         return write(
                         steps -> {
                             // The topic may have been undeleted under its old name meanwhile.
@@ -183,7 +166,7 @@ final class KeptPartition {
                                 return new CoordinatorResult<>(List.of(), move.groups());
                             }
                             boolean keep = !kept.topics().isGone(move.topic().id());
-                            KeptSteps.Moved moved = steps.move(move.topic(), keep, committed);
+                            KeptSteps.Moved moved = steps.move(move.topic(), keep);
                             var _ = insert(moved.kept());
                             return new CoordinatorResult<>(
                                     moved.removals(), moved.waiting(), null, true, false);

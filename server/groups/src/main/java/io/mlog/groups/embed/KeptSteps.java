@@ -28,7 +28,6 @@ import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the records that move a topic's offsets out of the coordinator, and back into it. It
@@ -47,25 +46,17 @@ record KeptSteps(GroupCoordinatorShard shard, PartitionLedger groups, KeptLedger
 
     /**
      * A tombstone also deletes an offset from an open transaction, which may still commit. Such a
-     * group therefore waits, unless its keys are needed for a new topic with the same name.
-     *
-     * @param committed the result of {@link #offsets} if no group may wait; otherwise null
+     * group therefore waits, even if its keys are needed for a new topic with the same name.
      */
-    Moved move(
-            Topic topic,
-            boolean keep,
-            @Nullable Map<String, List<OffsetFetchResponsePartitions>> committed) {
+    Moved move(Topic topic, boolean keep) {
         Map<RecordKey, Map<Integer, Offset>> blocks = new HashMap<>();
         List<CoordinatorRecord> removals = new ArrayList<>();
         Set<String> waiting = new HashSet<>();
-        offsets(topic, LATEST)
+        offsets(topic)
                 .forEach((group, latest) -> {
-                    if (keep && committed == null && latest.stream().anyMatch(KeptSteps::isOpen)) {
+                    if (keep && latest.stream().anyMatch(KeptSteps::isOpen)) {
                         waiting.add(group);
                         return;
-                    }
-                    if (committed != null) {
-                        addAll(blocks, group, topic, committed.getOrDefault(group, List.of()));
                     }
                     addAll(blocks, group, topic, latest);
                     latest.forEach(each ->
@@ -95,8 +86,8 @@ record KeptSteps(GroupCoordinatorShard shard, PartitionLedger groups, KeptLedger
         return new Moved(records, removals, waiting);
     }
 
-    /** By group, the offsets with that topic's name and ID, as of a committed log offset. */
-    Map<String, List<OffsetFetchResponsePartitions>> offsets(Topic topic, long logOffset) {
+    /** By group, the offsets with that topic's name and ID. */
+    private Map<String, List<OffsetFetchResponsePartitions>> offsets(Topic topic) {
         Map<String, List<Integer>> partitions = new HashMap<>();
         for (CoordinatorRecord tombstone :
                 shard.onTopicsDeleted(List.of(new DeletedTopic(topic.id(), topic.name())))
@@ -105,7 +96,7 @@ record KeptSteps(GroupCoordinatorShard shard, PartitionLedger groups, KeptLedger
             partitions.computeIfAbsent(key.group(), _ -> new ArrayList<>()).add(key.partition());
         }
         Map<String, List<OffsetFetchResponsePartitions>> offsets = new HashMap<>();
-        partitions.forEach((group, all) -> offsets.put(group, fetch(group, topic, all, logOffset)));
+        partitions.forEach((group, all) -> offsets.put(group, fetch(group, topic, all)));
         return offsets;
     }
 
@@ -162,7 +153,7 @@ record KeptSteps(GroupCoordinatorShard shard, PartitionLedger groups, KeptLedger
             return Optional.of(initialized(key.group(), topic, offsets.keySet()));
         }
         List<CoordinatorRecord> commits = new ArrayList<>();
-        for (var present : fetch(key.group(), topic, List.copyOf(offsets.keySet()), LATEST)) {
+        for (var present : fetch(key.group(), topic, List.copyOf(offsets.keySet()))) {
             if (isOpen(present)) {
                 return Optional.empty();
             }
@@ -208,14 +199,14 @@ record KeptSteps(GroupCoordinatorShard shard, PartitionLedger groups, KeptLedger
 
     /** An offset with another topic ID is reported as absent. */
     private List<OffsetFetchResponsePartitions> fetch(
-            String group, Topic topic, List<Integer> partitions, long logOffset) {
+            String group, Topic topic, List<Integer> partitions) {
         var wanted =
                 new OffsetFetchRequestTopics()
                         .setName(topic.name())
                         .setTopicId(topic.id())
                         .setPartitionIndexes(partitions);
         var request = new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(wanted));
-        return shard.fetchOffsets(request, logOffset).topics().getFirst().partitions();
+        return shard.fetchOffsets(request, LATEST).topics().getFirst().partitions();
     }
 
     private static boolean isOpen(OffsetFetchResponsePartitions partition) {

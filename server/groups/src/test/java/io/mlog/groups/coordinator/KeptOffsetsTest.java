@@ -244,17 +244,21 @@ final class KeptOffsetsTest {
         assertThat(offsets()).isEqualTo(Map.of("back-0", commit ? 50L : 5L, "back-39", 7L));
     }
 
-    @Test
-    void aNewTopicWithTheNameDoesNotWaitForAnOpenTransaction() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewTopicWithTheNameDoesNotTakeOffsetsOutOfAnOpenTransaction(boolean commit) {
         sendInTransaction(50);
         broker.keepTopic(sales);
         broker.topic("sales", 1);
+        assertThat(fetch("sales").errorCode())
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+        endTransaction(commit);
         commit("sales", 100);
-        endTransaction(false);
 
         broker.topic("back", sales, PARTITIONS);
 
-        assertThat(offsets()).isEqualTo(Map.of("sales-0", 100L, "back-0", 5L, "back-39", 7L));
+        assertThat(offsets())
+                .isEqualTo(Map.of("sales-0", 100L, "back-0", commit ? 50L : 5L, "back-39", 7L));
     }
 
     @Test
