@@ -125,7 +125,11 @@ public final class ClusterDefaultSettings {
             case Values.Int32(int min, int max) -> new ValueKind.WholeNumber(min, max, unit);
             case Values.Int64(long min, long max) -> new ValueKind.WholeNumber(min, max, unit);
             case Values.Flag _ -> new ValueKind.Switch();
-            case Values.Decimal _, Values.OneOf _, Values.ListOf _, Values.Replicas _ ->
+            case Values.Decimal _,
+                    Values.Text _,
+                    Values.OneOf _,
+                    Values.ListOf _,
+                    Values.Replicas _ ->
                     new ValueKind.OfTopicConfig(config);
         };
     }

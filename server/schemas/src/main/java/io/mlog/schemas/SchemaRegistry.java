@@ -116,7 +116,7 @@ public final class SchemaRegistry {
                         parsed,
                         capacity,
                         worker::nowMs);
-        catalog = new Catalog(worker, follower, state, parsed);
+        catalog = new Catalog(worker, follower, state, parsed, log::subjectTopics);
         validator = new Validator(catalog, memory);
         memory.measure(
                 MemoryKind.SCHEMAS,

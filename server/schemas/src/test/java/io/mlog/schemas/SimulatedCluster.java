@@ -46,6 +46,7 @@ final class SimulatedCluster {
     final Random random;
     final List<Entry> log = new ArrayList<>();
     final Set<String> topics = new HashSet<>();
+    final Map<String, String> formerNames = new HashMap<>();
     final Set<String> fullyValidated = new HashSet<>();
     final MemoryBudget memory;
 
@@ -409,6 +410,12 @@ final class SimulatedCluster {
         @Override
         public boolean hasTopic(String name) {
             return topics.contains(name);
+        }
+
+        @Override
+        public List<String> subjectTopics(String topic) {
+            String former = formerNames.get(topic);
+            return former == null ? List.of(topic) : List.of(topic, former);
         }
 
         @Override

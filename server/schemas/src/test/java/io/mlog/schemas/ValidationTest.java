@@ -64,6 +64,20 @@ class ValidationTest extends RegistryFixture {
         return problemsOf(full, batch(Codec.NONE, List.of(), values));
     }
 
+    @Test
+    void aTopicAcceptsTheSchemasOfItsFormerNameOnlyWhileItsConfigSaysSo() {
+        register("sales-value", V1);
+        cluster.formerNames.put("orders", "sales");
+        assertThat(problems(true, value(1, ORDER))).isEmpty();
+
+        cluster.formerNames.clear();
+
+        assertThat(problems(true, value(1, ORDER)))
+                .singleElement()
+                .asString()
+                .contains("orders-value");
+    }
+
     @ParameterizedTest
     @EnumSource(
             value = Codec.class,

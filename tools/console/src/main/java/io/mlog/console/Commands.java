@@ -97,7 +97,10 @@ final class Commands {
         if (query.flag("key-schema")) {
             var keys =
                     ValueEncoder.ofKeys(
-                            schemas, topic, query.numberOrLatest("key-schema"), Optional.empty());
+                            visit.admin(),
+                            topic,
+                            query.numberOrLatest("key-schema"),
+                            Optional.empty());
             record = encoded(keys, record, "");
         }
         if (query.flag("schema")) {

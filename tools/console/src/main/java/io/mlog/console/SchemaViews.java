@@ -8,6 +8,7 @@ import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
 import io.mlog.console.registry.SubjectVersion;
+import io.mlog.console.registry.TopicSubjects;
 import io.mlog.console.registry.Unavailable;
 import io.mlog.model.MlogException;
 import java.util.ArrayList;
@@ -110,16 +111,19 @@ final class SchemaViews {
         if (!visit.mayHaveSchemas()) {
             return new OfTopic(Optional.empty(), Optional.empty());
         }
-        Registry registry = registry(visit);
         return new OfTopic(
-                registry.latest(topic + "-key").map(SubjectVersion::summary),
-                registry.latest(topic + "-value").map(SubjectVersion::summary));
+                TopicSubjects.latest(visit.admin(), topic, "-key").map(SubjectVersion::summary),
+                TopicSubjects.latest(visit.admin(), topic, "-value").map(SubjectVersion::summary));
     }
 
     /** A value of the schema that {@link Commands#write} would use for the same parameters. */
     static Sample sample(Visit visit, Query query) {
         Registry registry = registry(visit);
-        String subject = query.text("topic") + "-value";
+        String topic = query.text("topic");
+        String subject =
+                TopicSubjects.latest(visit.admin(), topic, "-value")
+                        .map(SubjectVersion::subject)
+                        .orElse(topic + "-value");
         int id =
                 query.numberOrLatest("schema")
                         .number()

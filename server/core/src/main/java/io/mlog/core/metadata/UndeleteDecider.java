@@ -97,7 +97,9 @@ final class UndeleteDecider {
         TopicDecider.checkPartitionCount(image, partitions.size(), partitions.size());
         int epoch = 1 + lastEpoch(image, kept, partitions);
         List<MetadataRecord> records = new ArrayList<>();
-        records.add(new MetadataRecord.TopicCreated(name, kept.id(), configs(kept)));
+        records.add(
+                new MetadataRecord.TopicCreated(
+                        name, kept.id(), withSubjects(image, configs(kept), kept.name(), name)));
         for (int i = 0; i < partitions.size(); i++) {
             records.add(
                     new MetadataRecord.PartitionCreated(
@@ -138,6 +140,20 @@ final class UndeleteDecider {
             }
         }
         return configs;
+    }
+
+    /** Subjects belong to names, so validation would reject a renamed topic's own records. */
+    private static Map<String, String> withSubjects(
+            MetadataImage image, Map<String, String> configs, String formerName, String name) {
+        if (image.level() < MetadataLevel.RECLAIMED_NAMES) {
+            return configs;
+        }
+        Map<String, String> all = new HashMap<>(configs);
+        if (!all.getOrDefault(TopicConfigs.SCHEMA_VALIDATION, "off").trim().equals("off")) {
+            all.putIfAbsent(TopicConfigs.SCHEMA_SUBJECT_TOPIC, formerName);
+        }
+        all.remove(TopicConfigs.SCHEMA_SUBJECT_TOPIC, name);
+        return all;
     }
 
     private static int lastEpoch(MetadataImage image, KeptTopic kept, List<Holders> partitions) {

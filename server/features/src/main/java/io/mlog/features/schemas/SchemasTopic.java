@@ -258,6 +258,17 @@ final class SchemasTopic implements RegistryLog {
                 .isPresent();
     }
 
+    @Override
+    public List<String> subjectTopics(String topic) {
+        return topics.metadata()
+                .topic(topic)
+                .map(found -> found.configs().get(TopicConfigs.SCHEMA_SUBJECT_TOPIC))
+                .map(String::trim)
+                .filter(other -> !other.isEmpty())
+                .map(other -> List.of(topic, other))
+                .orElseGet(() -> List.of(topic));
+    }
+
     private HostPort addressOf(int brokerId) {
         BrokerImage other = topics.metadata().brokers().get(brokerId);
         if (other == null) {

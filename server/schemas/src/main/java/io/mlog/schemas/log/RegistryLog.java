@@ -70,6 +70,9 @@ public interface RegistryLog {
     /** Whether that topic exists and has {@code schema.validation=full}. */
     boolean validatesFully(String topic);
 
+    /** The topic's name, and then its {@code schema.subject.topic} if it has one. Any thread. */
+    List<String> subjectTopics(String topic);
+
     /** A number that changes whenever a link may have replaced committed records. */
     default int truncationEpoch() {
         return 0;

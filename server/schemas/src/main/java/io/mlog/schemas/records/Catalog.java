@@ -6,15 +6,26 @@ import io.mlog.schemas.log.LogFollower;
 import io.mlog.schemas.log.Worker;
 import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryState;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The registry's state and the ways to it. Only {@code worker} may be used from other threads. */
+/**
+ * The registry's state and the ways to it. Only {@code worker} and {@code subjectTopics} may be
+ * used from other threads.
+ *
+ * @param subjectTopics the names whose subjects apply to a topic, its own name first
+ */
 public record Catalog(
-        Worker worker, LogFollower follower, RegistryState state, ParsedSchemas parsed) {
+        Worker worker,
+        LogFollower follower,
+        RegistryState state,
+        ParsedSchemas parsed,
+        Function<String, List<String>> subjectTopics) {
     private static final long WAIT_SECONDS = 15;
 
     /** As {@link LogFollower#catchUpUnlessFailing}, with the error that protocol clients know. */

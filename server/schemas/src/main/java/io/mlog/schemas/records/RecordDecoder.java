@@ -11,6 +11,7 @@ import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.security.Caller;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,7 +28,7 @@ public final class RecordDecoder implements SchemaService.Decoder {
     private static final long MAX_LOOKUP_MS = 10_000;
 
     private final Catalog catalog;
-    private final String topic;
+    private final List<String> topics;
     private final Caller caller;
     private final Map<Use, Optional<Found>> remembered = new HashMap<>();
     private long rememberedBytes;
@@ -43,7 +44,7 @@ public final class RecordDecoder implements SchemaService.Decoder {
 
     public RecordDecoder(Catalog catalog, String topic, Caller caller) {
         this.catalog = catalog;
-        this.topic = topic;
+        this.topics = catalog.subjectTopics().apply(topic);
         this.caller = caller;
     }
 
@@ -104,7 +105,9 @@ public final class RecordDecoder implements SchemaService.Decoder {
         Optional<StoredSchema> schema =
                 use.schema.find(
                         catalog.state(),
-                        subject -> subject.topic().equals(topic) || subject.isForValuesOf(topic));
+                        subject ->
+                                topics.contains(subject.topic())
+                                        || topics.stream().anyMatch(subject::isForValuesOf));
         if (!caughtUp && (schema.isEmpty() || !catalog.follower().isLoaded())) {
             return catalog.caughtUp()
                     .thenCompose(_ -> {

@@ -28,7 +28,7 @@ public final class ValidationObstacles {
         this.untilMs = catalog.worker().nowMs() + MAX_SEARCH_MS;
         catalog.state()
                 .subjects()
-                .filter(Validator.subjectsOf(topic, catalog.state()))
+                .filter(Validator.subjectsOf(catalog.subjectTopics().apply(topic), catalog.state()))
                 .flatMap(subject -> catalog.state().versions(subject, false).stream())
                 .sorted(Comparator.comparingInt(version -> -version.schema().id()))
                 .limit(MAX_VERSIONS)

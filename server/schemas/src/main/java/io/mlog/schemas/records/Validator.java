@@ -19,6 +19,7 @@ import io.mlog.services.runtime.Turns;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class Validator implements ValueValidation {
     /** Owned by the registry's thread. */
     private boolean acceptedOtherContext;
 
-    private record Use(String topic, SchemaId schema, boolean full) {}
+    private record Use(List<String> topics, SchemaId schema, boolean full) {}
 
     /** Begins with the first reading, so a small batch reads no clock. */
     private final class Stopwatch {
@@ -105,11 +106,13 @@ public final class Validator implements ValueValidation {
     /** The check of some batches on a network thread. */
     private final class QuickCheck {
         private final String topic;
+        private final List<String> subjectTopics;
         private final boolean full;
         private boolean costly;
 
         QuickCheck(String topic, boolean full) {
             this.topic = topic;
+            this.subjectTopics = catalog.subjectTopics().apply(topic);
             this.full = full;
         }
 
@@ -124,7 +127,7 @@ public final class Validator implements ValueValidation {
         }
 
         private BatchValidation.@Nullable Accepted schema(SchemaId id) {
-            BatchValidation.Accepted schema = accepted.get(new Use(topic, id, full));
+            BatchValidation.Accepted schema = accepted.get(new Use(subjectTopics, id, full));
             if (schema == null || (schema.costly() && slowTopics.isSlow(topic))) {
                 return null;
             }
@@ -141,6 +144,7 @@ public final class Validator implements ValueValidation {
         final CompletableFuture<Optional<BadRecords>> result = new CompletableFuture<>();
         private final String principal;
         private final String topic;
+        private final List<String> subjectTopics;
         private final boolean full;
         private final ByteBuffer batches;
         private final BatchValidation validation;
@@ -158,6 +162,7 @@ public final class Validator implements ValueValidation {
         LaterCheck(String principal, String topic, boolean full, ByteBuffer batches) {
             this.principal = principal;
             this.topic = topic;
+            this.subjectTopics = catalog.subjectTopics().apply(topic);
             this.full = full;
             this.batches = batches;
             this.validation = new BatchValidation(this::schema, full, false);
@@ -209,7 +214,7 @@ public final class Validator implements ValueValidation {
             }
             SoftReference<BatchValidation.Accepted> own = found.get(id);
             BatchValidation.Accepted schema =
-                    own == null ? accepted.get(new Use(topic, id, full)) : own.get();
+                    own == null ? accepted.get(new Use(subjectTopics, id, full)) : own.get();
             missing = schema == null ? id : null;
             return schema;
         }
@@ -242,7 +247,7 @@ public final class Validator implements ValueValidation {
             boolean first = found.isEmpty() && rejected.isEmpty();
             long beganMs = nowMs();
             try {
-                BatchValidation.Accepted schema = accept(new Use(topic, id, full), current);
+                BatchValidation.Accepted schema = accept(new Use(subjectTopics, id, full), current);
                 if (schema == null) {
                     return false;
                 }
@@ -269,14 +274,14 @@ public final class Validator implements ValueValidation {
      * @param current whether the state is current, so that a schema that it lacks does not exist
      */
     private BatchValidation.@Nullable Accepted accept(Use use, boolean current) {
-        Predicate<Subject> used = subjectsOf(use.topic, catalog.state());
+        Predicate<Subject> used = subjectsOf(use.topics, catalog.state());
         Optional<StoredSchema> schema =
                 use.schema.find(catalog.state(), used).filter(each -> SchemaId.isUsed(each, used));
         if (schema.isEmpty() && current) {
             throw new InvalidValueException(
                     "",
                     "its %s is not registered under the subject '%s-value'"
-                            .formatted(use.schema, use.topic));
+                            .formatted(use.schema, String.join("-value' or '", use.topics)));
         }
         if (schema.isEmpty()) {
             return null;
@@ -294,7 +299,13 @@ public final class Validator implements ValueValidation {
     }
 
     /** The subjects whose schemas a topic accepts. */
-    static Predicate<Subject> subjectsOf(String topic, RegistryState state) {
+    static Predicate<Subject> subjectsOf(List<String> topics, RegistryState state) {
+        return topics.stream()
+                .map(topic -> subjectsOf(topic, state))
+                .reduce(_ -> false, Predicate::or);
+    }
+
+    private static Predicate<Subject> subjectsOf(String topic, RegistryState state) {
         // Otherwise a producer could avoid the subject's level by registering in another context.
         boolean anyContext = state.latest(Subject.parse(topic + "-value"), false).isEmpty();
         return subject ->

@@ -13,6 +13,7 @@ import io.mlog.schemas.state.Version;
 import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.security.Caller;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ public record ValueEncoder(int schemaId, ParsedSchema schema, Optional<String> m
             OptionalInt id,
             Optional<String> message,
             Caller caller) {
+        List<String> topics = catalog.subjectTopics().apply(topic);
         Supplier<Optional<StoredSchema>> find =
                 () ->
                         id.isPresent()
@@ -35,9 +37,18 @@ public record ValueEncoder(int schemaId, ParsedSchema schema, Optional<String> m
                                         .schema(
                                                 Subject.DEFAULT_CONTEXT,
                                                 id.getAsInt(),
-                                                subject -> subject.isForValuesOf(topic))
-                                : catalog.state()
-                                        .latest(Subject.parse(topic + "-value"), false)
+                                                subject ->
+                                                        topics.stream()
+                                                                .anyMatch(subject::isForValuesOf))
+                                : topics.stream()
+                                        .flatMap(each ->
+                                                catalog
+                                                        .state()
+                                                        .latest(
+                                                                Subject.parse(each + "-value"),
+                                                                false)
+                                                        .stream())
+                                        .findFirst()
                                         .map(Version::schema);
         return catalog.await(() -> {
             boolean known =

@@ -76,7 +76,7 @@ public record ConfigEntry(
                 case Values.Int64 _ -> LONG;
                 case Values.Decimal _ -> DOUBLE;
                 case Values.ListOf _, Values.Replicas _ -> LIST;
-                case Values.OneOf _ -> STRING;
+                case Values.Text _, Values.OneOf _ -> STRING;
                 case Values.Flag _ -> BOOLEAN;
             };
         }

@@ -170,7 +170,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     private void sendEncodedLines(ProducerClient producer, String topicName, SendProgress progress)
             throws IOException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            var encoder = schemas.encoder(admin.schemas(), topicName);
+            var encoder = schemas.encoder(admin, topicName);
             readInput(
                     progress,
                     reader -> {

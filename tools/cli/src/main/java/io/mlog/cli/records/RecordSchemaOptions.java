@@ -1,7 +1,7 @@
 package io.mlog.cli.records;
 
 import io.mlog.cli.schema.NumberOrLatestWord;
-import io.mlog.client.Schemas;
+import io.mlog.client.AdminClient;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.ValueEncoder;
 import io.mlog.protocol.NewRecord;
@@ -68,11 +68,12 @@ final class RecordSchemaOptions {
     }
 
     /** Looks up the schemas. The encoder stops at the first record with an invalid key or value. */
-    Function<List<NewRecord>, ValueEncoder.Result> encoder(Schemas schemas, String topic) {
+    Function<List<NewRecord>, ValueEncoder.Result> encoder(AdminClient admin, String topic) {
         List<ValueEncoder> encoders = new ArrayList<>();
         keySchema.ifPresent(
-                chosen -> encoders.add(ValueEncoder.ofKeys(schemas, topic, chosen, keyMessage)));
-        schema.ifPresent(chosen -> encoders.add(new ValueEncoder(schemas, topic, chosen, message)));
+                chosen -> encoders.add(ValueEncoder.ofKeys(admin, topic, chosen, keyMessage)));
+        schema.ifPresent(
+                chosen -> encoders.add(new ValueEncoder(admin.schemas(), topic, chosen, message)));
         return records -> {
             ValueEncoder.Result result = new ValueEncoder.Result(records, Optional.empty());
             for (ValueEncoder encoder : encoders) {

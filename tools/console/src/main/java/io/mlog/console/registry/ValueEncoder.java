@@ -1,5 +1,6 @@
 package io.mlog.console.registry;
 
+import io.mlog.client.AdminClient;
 import io.mlog.client.Schemas;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -63,19 +64,18 @@ public final class ValueEncoder {
 
     /** An encoder of keys, whose latest schema is that of the subject {@code TOPIC-key}. */
     public static ValueEncoder ofKeys(
-            Schemas schemas, String topic, NumberOrLatest schema, Optional<String> message) {
-        int id = schema.number().orElseGet(() -> latestId(schemas, topic + "-key"));
-        return new ValueEncoder(schemas, topic, NumberOrLatest.of(id), message, true);
+            AdminClient admin, String topic, NumberOrLatest schema, Optional<String> message) {
+        int id = schema.number().orElseGet(() -> latestKeyId(admin, topic));
+        return new ValueEncoder(admin.schemas(), topic, NumberOrLatest.of(id), message, true);
     }
 
-    private static int latestId(Schemas schemas, String subject) {
-        return new Registry(schemas)
-                .latest(subject)
+    private static int latestKeyId(AdminClient admin, String topic) {
+        return TopicSubjects.latest(admin, topic, "-key")
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.RESOURCE_NOT_FOUND,
                                 "the subject '%s' has no schema; add one with 'mlog schema register'"
-                                        .formatted(subject)))
+                                        .formatted(topic + "-key")))
                 .id();
     }
 

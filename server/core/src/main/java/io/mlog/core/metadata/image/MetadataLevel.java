@@ -122,6 +122,12 @@ public final class MetadataLevel {
     /** From this level on transactions outlast a topic's deletion ({@link KeptTransactions}). */
     public static final int KEPT_TRANSACTIONS = 13;
 
+    /**
+     * From this level on a topic that comes back under another name keeps its subjects, and can get
+     * its name back.
+     */
+    public static final int RECLAIMED_NAMES = 13;
+
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;
 

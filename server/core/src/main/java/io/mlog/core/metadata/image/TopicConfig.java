@@ -60,6 +60,9 @@ public record TopicConfig(
         /** {@code true} or {@code false}, in any case. */
         record Flag() implements Values {}
 
+        /** Any text. */
+        record Text() implements Values {}
+
         /** One of these. */
         record OneOf(List<String> allowed) implements Values {}
 
@@ -140,6 +143,7 @@ public record TopicConfig(
                 }
                 yield String.join(",", items);
             }
+            case Values.Text() -> text;
             case Values.Replicas() -> {
                 Set<String> items = items(text);
                 if (!text.equals("*") && !items.stream().allMatch(REPLICA.asMatchPredicate())) {

@@ -242,6 +242,12 @@ final class TopicConfigTable {
                             "-1 (no limit) or 0 to 9223372036854775807 ms",
                             "A segment is deleted when its newest record reaches this age."),
                     since5(
+                            TopicConfigs.SCHEMA_SUBJECT_TOPIC,
+                            new Values.Text(),
+                            "",
+                            "a topic name",
+                            "The topic also has the schemas of this name. An undeletion under another name sets it for a topic with schema.validation."),
+                    since5(
                             TopicConfigs.SCHEMA_VALIDATION,
                             new Values.OneOf(List.of("off", "id", "full")),
                             "off",

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /**
  * The table of topic configuration: every name, default, range and meaning. Names and values are
  * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code flush},
- * {@code remote.backup.enable} and {@code schema.validation} are ours.
+ * {@code remote.backup.enable}, {@code schema.subject.topic} and {@code schema.validation} are
+ * ours.
  */
 public final class TopicConfigs {
     /** Age at which records may be deleted. */
@@ -87,6 +88,9 @@ public final class TopicConfigs {
 
     /** Whether a replica outside the ISR may become leader. */
     public static final String UNCLEAN_LEADER_ELECTION = "unclean.leader.election.enable";
+
+    /** Another topic name whose subjects also apply to the topic. */
+    public static final String SCHEMA_SUBJECT_TOPIC = "schema.subject.topic";
 
     /** Whether produced values must have a registered schema. */
     public static final String SCHEMA_VALIDATION = "schema.validation";
@@ -177,6 +181,7 @@ public final class TopicConfigs {
         return level >= MetadataLevel.ALL_CONFIGS
                 && (!BY_NAME.containsKey(name)
                         || name.equals(SCHEMA_VALIDATION)
+                        || name.equals(SCHEMA_SUBJECT_TOPIC)
                         || name.equals(REMOTE_BACKUP_ENABLE)
                         || name.equals(DELETION_PROTECTION));
     }
