@@ -72,6 +72,28 @@ public final class DeletedTopics {
                         false));
     }
 
+    /**
+     * As {@link #planUndelete}, for giving a deleted or undeleted topic its former name. The
+     * warnings name each topic that would be renamed. Pass the plan to {@link #reclaimName}.
+     */
+    public UndeleteTopic.Response planReclaimName(String topic, Optional<TopicId> topicId) {
+        return call(
+                new UndeleteTopic.Request(
+                        topic, topicId, Optional.of(topic), List.of(), true, true));
+    }
+
+    /** As {@link #undelete}, for a plan of {@link #planReclaimName}. */
+    public UndeleteTopic.Response reclaimName(UndeleteTopic.Response plan) {
+        return call(
+                new UndeleteTopic.Request(
+                        plan.topic(),
+                        Optional.of(plan.topicId()),
+                        Optional.of(plan.topic()),
+                        plan.warnings(),
+                        false,
+                        true));
+    }
+
     /** Permanently deletes the data of these entries, and returns what is still pending. */
     public DiscardDeletedTopics.Response discard(List<ListDeletedTopics.Entry> entries) {
         List<DiscardDeletedTopics.Entry> all =

@@ -20,16 +20,29 @@ public final class UndeleteTopic {
      *     otherwise a free name such as {@code orders-undeleted}
      * @param acceptedWarnings the {@code warnings} of a dry run. Any other warning rejects the
      *     request with POLICY_VIOLATION.
+     * @param reclaimName whether the topic gets its former name, also if it is already back under
+     *     another one. A topic that has the name is renamed, such as to {@code orders-displaced}.
      */
     public record Request(
             String topic,
             Optional<TopicId> topicId,
             Optional<String> newName,
             @OmitDefault List<String> acceptedWarnings,
-            @OmitDefault boolean dryRun)
+            @OmitDefault boolean dryRun,
+            @OmitDefault boolean reclaimName)
             implements RpcRequest<Response> {
         public Request {
             acceptedWarnings = List.copyOf(acceptedWarnings);
+        }
+
+        /** A request that renames no topic. */
+        public Request(
+                String topic,
+                Optional<TopicId> topicId,
+                Optional<String> newName,
+                List<String> acceptedWarnings,
+                boolean dryRun) {
+            this(topic, topicId, newName, acceptedWarnings, dryRun, false);
         }
 
         @Override

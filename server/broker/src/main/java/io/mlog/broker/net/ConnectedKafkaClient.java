@@ -25,6 +25,7 @@ final class ConnectedKafkaClient implements KafkaConnection {
     private final Map<Object, Runnable> whenClosed = HashMap.newHashMap(1);
     private volatile boolean ending;
     private boolean bareTokens;
+    private long firstProduceIndex = Long.MAX_VALUE;
 
     /** When the first of the latest requests wished to wait; null after a request that did not. */
     private @Nullable Long waitingSinceNanos;
@@ -78,6 +79,12 @@ final class ConnectedKafkaClient implements KafkaConnection {
     @Override
     public Throttle throttle() {
         return connection.throttle();
+    }
+
+    @Override
+    public long firstProduceIndex(long appliedIndex) {
+        firstProduceIndex = Math.min(firstProduceIndex, appliedIndex);
+        return firstProduceIndex;
     }
 
     @Override

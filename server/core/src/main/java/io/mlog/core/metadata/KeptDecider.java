@@ -46,6 +46,8 @@ final class KeptDecider {
                     Decision.accept(KeptTransactionDecider.end(image, end));
             case KeptStep.Undelete undelete ->
                     UndeleteDecider.undelete(RestoreDecider.unlessRestoring(image), undelete);
+            case KeptStep.Reclaim reclaim ->
+                    ReclaimDecider.reclaim(RestoreDecider.unlessRestoring(image), reclaim);
             case KeptStep.Adopt adopt ->
                     UndeleteDecider.adopt(RestoreDecider.unlessRestoring(image), adopt);
         };
@@ -57,20 +59,24 @@ final class KeptDecider {
         if (KeptImage.windowMs(image) == 0) {
             return List.of(deleted);
         }
-        KeptTopic kept =
-                new KeptTopic(
-                        topic.id(),
-                        topic.name(),
-                        new KeptTopic.Deletion(),
-                        nextIndex(image),
-                        KeptTopic.UNDATED,
-                        topic.configs(),
-                        topic.partitions(),
-                        image.remote().of(topic.id()));
+        KeptTopic kept = deleted(image, topic);
         List<MetadataRecord> records =
                 new ArrayList<>(List.of(deleted, new KeptChanged(kept.id(), kept)));
         records.addAll(KeptTransactionDecider.deletion(image, topic));
         return List.copyOf(records);
+    }
+
+    /** The entry for a topic that is deleted now. */
+    static KeptTopic deleted(MetadataImage image, TopicImage topic) {
+        return new KeptTopic(
+                topic.id(),
+                topic.name(),
+                new KeptTopic.Deletion(),
+                nextIndex(image),
+                KeptTopic.UNDATED,
+                topic.configs(),
+                topic.partitions(),
+                image.remote().of(topic.id()));
     }
 
     /**

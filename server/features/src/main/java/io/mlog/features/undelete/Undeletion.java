@@ -83,7 +83,7 @@ final class Undeletion {
     }
 
     UndeleteTopic.Response run() {
-        List<Candidate> candidates = candidates();
+        List<Candidate> candidates = request.reclaimName() ? claimants() : candidates();
         if (candidates.isEmpty()) {
             return repeated();
         }
@@ -92,19 +92,39 @@ final class Undeletion {
         }
         Candidate entry = candidates.getFirst();
         String name = name(entry);
+        Optional<NameClaim> claim = claim(entry, name);
+        if (claim.isPresent() && claim.get().undeleted().isPresent()) {
+            return submit(entry, name, claim.get().step(List.of()), claim, List.of(), () -> {});
+        }
         Optional<KeptTopic> kept = image.kept().topic(entry.id());
         ReturnPlan plan = ReturnPlan.of(kept.orElse(null), logsOf(entry.id()), unreachable);
         if (plan.partitions().isEmpty()) {
             throw nothingKept();
         }
         List<String> warnings = ReturnText.warnings(image, entry.cause(), kept, plan);
-        MetadataCommand command =
-                new MetadataCommand.ChangeKept(
-                        kept.isPresent()
-                                ? new KeptStep.Undelete(entry.id(), name, plan.holders())
-                                : new KeptStep.Adopt(
-                                        entry.id(), request.topic(), name, plan.holders()));
+        KeptStep step =
+                kept.isPresent()
+                        ? new KeptStep.Undelete(entry.id(), name, plan.holders())
+                        : new KeptStep.Adopt(entry.id(), request.topic(), name, plan.holders());
+        return submit(
+                entry,
+                name,
+                claim.map(it -> it.step(plan.holders())).orElse(step),
+                claim,
+                warnings,
+                () -> prepare(entry.id(), plan));
+    }
 
+    private UndeleteTopic.Response submit(
+            Candidate entry,
+            String name,
+            KeptStep step,
+            Optional<NameClaim> claim,
+            List<String> losses,
+            Runnable prepare) {
+        List<String> warnings = new ArrayList<>(losses);
+        claim.ifPresent(it -> warnings.addAll(it.warnings()));
+        MetadataCommand command = new MetadataCommand.ChangeKept(step);
         TopicImage planned = topicOf(MetadataMachine.preview(image, command, log.admission()));
         NewTopic wanted =
                 new NewTopic(
@@ -113,7 +133,9 @@ final class Undeletion {
                         planned.replicationFactor(),
                         List.of(),
                         planned.configs());
-        String action = "undelete %s (ID %s)".formatted(request.topic(), entry.id());
+        String action =
+                "undelete %s (ID %s)".formatted(request.topic(), entry.id())
+                        + claim.map(NameClaim::renamings).orElse("");
         Brokers.await(
                 changes.create(
                         action, wanted, true, () -> CompletableFuture.completedFuture(planned)));
@@ -122,7 +144,7 @@ final class Undeletion {
         }
 
         requireAccepted(warnings);
-        prepare(entry.id(), plan);
+        prepare.run();
         TopicImage created =
                 Brokers.await(
                         changes.create(
@@ -151,6 +173,58 @@ final class Undeletion {
             }
         }
         return List.copyOf(found.values());
+    }
+
+    /** The deleted and undeleted topics that had the name; empty if one has it back already. */
+    private List<Candidate> claimants() {
+        String name = request.topic();
+        if (name.equals(schemasTopic) || !request.newName().orElse(name).equals(name)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    name.equals(schemasTopic)
+                            ? "topic '%s' belongs to the schema registry, and cannot be renamed"
+                                    .formatted(name)
+                            : "a topic can reclaim only its former name '%s': omit the new name"
+                                    .formatted(name));
+        }
+        Set<TopicId> ids = new TreeSet<>(Listing.ORDER);
+        for (KeptTopic kept : image.kept().topics().values()) {
+            if (kept.name().equals(name)
+                    && kept.cause() instanceof KeptTopic.Deletion
+                    && isSelected(kept.id())) {
+                ids.add(kept.id());
+            }
+        }
+        List<TopicImage> returned = returned();
+        if (ids.isEmpty() && returned.stream().anyMatch(topic -> topic.name().equals(name))) {
+            return List.of();
+        }
+        returned.forEach(topic -> ids.add(topic.id()));
+        if (ids.size() > 1) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "several topics had the name '%s', such as %s: select one with --id"
+                            .formatted(
+                                    name,
+                                    ids.stream()
+                                            .limit(MAX_LISTED)
+                                            .map(this::withPresentName)
+                                            .collect(Collectors.joining(", "))));
+        }
+        return ids.stream().map(id -> new Candidate(id, ListDeletedTopics.DELETION)).toList();
+    }
+
+    private String withPresentName(TopicId id) {
+        return id + image.topic(id).map(it -> " (now " + it.name() + ")").orElse(" (deleted)");
+    }
+
+    private Optional<NameClaim> claim(Candidate entry, String name) {
+        if (!request.reclaimName()) {
+            return Optional.empty();
+        }
+        NameClaim claim = NameClaim.of(image, entry.id(), name, freeName("-displaced"));
+        claim.authorize(caller);
+        return Optional.of(claim);
     }
 
     private boolean isSelected(TopicId id) {
@@ -207,7 +281,10 @@ final class Undeletion {
         String name =
                 request.newName()
                         .orElseGet(() ->
-                                mayKeepName && image.topic(former).isEmpty() ? former : freeName());
+                                request.reclaimName()
+                                                || (mayKeepName && image.topic(former).isEmpty())
+                                        ? former
+                                        : freeName(SUFFIX));
         caller.requireClusterOrTopic(Operation.CREATE, name);
         InternalTopics.refuse(name, "choose another name for the undeleted topic");
         if (name.equals(former) ? !mayKeepName : name.equals(schemasTopic)) {
@@ -220,9 +297,9 @@ final class Undeletion {
     }
 
     /** Skips only the names that the caller may know of. */
-    private String freeName() {
+    private String freeName(String first) {
         for (int i = 1; ; i++) {
-            String suffix = i == 1 ? SUFFIX : SUFFIX + "-" + i;
+            String suffix = i == 1 ? first : first + "-" + i;
             int length = Math.min(request.topic().length(), TopicName.MAX_LENGTH - suffix.length());
             String name = request.topic().substring(0, length) + suffix;
             if (image.topic(name).isEmpty() || !mayKnow(name)) {
@@ -284,17 +361,7 @@ final class Undeletion {
 
     /** Reports the latest topic that has already come back. */
     private UndeleteTopic.Response repeated() {
-        List<TopicImage> returned =
-                image.kept().returned().entrySet().stream()
-                        .filter(each ->
-                                each.getValue().formerName().equals(request.topic())
-                                        && isSelected(each.getKey()))
-                        .sorted(
-                                Map.Entry.comparingByValue(
-                                        Comparator.comparingLong(KeptImage.Returned::index)))
-                        .flatMap(each -> image.topic(each.getKey()).stream())
-                        .filter(topic -> mayKnow(topic.name()))
-                        .toList();
+        List<TopicImage> returned = returned();
         if (returned.isEmpty()) {
             throw nothingKept();
         }
@@ -311,6 +378,27 @@ final class Undeletion {
                                                         request.topic(),
                                                         returned.getLast().name())));
         return response(topic, true, List.of(), ReturnText.waitingFor(image, topic));
+    }
+
+    /**
+     * The topics that have come back, oldest first. Of one command, the displaced topic is first.
+     */
+    private List<TopicImage> returned() {
+        return image.kept().returned().entrySet().stream()
+                .filter(each ->
+                        each.getValue().formerName().equals(request.topic())
+                                && isSelected(each.getKey()))
+                .sorted(
+                        Map.Entry.<TopicId, KeptImage.Returned>comparingByValue(
+                                        Comparator.comparingLong(KeptImage.Returned::index))
+                                .thenComparing(each -> hasRequestedName(each.getKey())))
+                .flatMap(each -> image.topic(each.getKey()).stream())
+                .filter(topic -> mayKnow(topic.name()))
+                .toList();
+    }
+
+    private boolean hasRequestedName(TopicId id) {
+        return request.topic().equals(image.topicNames().get(id));
     }
 
     private MlogException nothingKept() {

@@ -23,6 +23,7 @@ import io.mlog.protocol.ListDeletedTopics.Entry;
 import io.mlog.protocol.UndeleteTopic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -298,6 +299,32 @@ class UndeletionsTest {
         assertThat(discard("orders", id, true).unreachable()).containsExactly("node-3");
         assertThat(cluster.files).singleElement().matches(log -> log.brokerId() == 3);
         assertThat(caller.audit()).hasSize(1);
+    }
+
+    @Test
+    void reclaimingANameNeedsDeleteOnItAndAnAcceptedWarningAndCanBeRepeated() {
+        cluster = new KeepingCluster(MetadataLevel.RECLAIMED_NAMES);
+        TopicId id = cluster.deleted("orders", 1);
+        TopicId stray = cluster.create("orders", 2);
+        FakeCaller owner = caller;
+        caller = new FakeCaller((operation, _, _) -> operation != Operation.DELETE);
+        assertFails(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "DELETE", () -> reclaim(List.of(), true));
+        caller = owner;
+        assertFails(
+                ErrorCode.POLICY_VIOLATION, "orders-displaced", () -> reclaim(List.of(), false));
+
+        reclaim(reclaim(List.of(), true).warnings(), false);
+
+        assertThat(reclaim(List.of(), false).topicId()).isEqualTo(id);
+        assertThat(plan("orders").topicId()).isEqualTo(id);
+        assertThat(cluster.image().topicNames())
+                .isEqualTo(Map.of(id, "orders", stray, "orders-displaced"));
+    }
+
+    private UndeleteTopic.Response reclaim(List<String> accepted, boolean dryRun) {
+        return send(
+                new UndeleteTopic.Request(
+                        "orders", Optional.empty(), Optional.empty(), accepted, dryRun, true));
     }
 
     @Test

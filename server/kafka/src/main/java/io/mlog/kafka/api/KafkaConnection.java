@@ -44,6 +44,15 @@ public interface KafkaConnection {
      */
     boolean postpone(long maxWaitMs);
 
+    /**
+     * The metadata index at the connection's first Produce request. Only on its event loop.
+     *
+     * @param appliedIndex the present index, which the first call stores
+     */
+    default long firstProduceIndex(long appliedIndex) {
+        return appliedIndex;
+    }
+
     /** Who the client is. */
     Login login();
 

@@ -1,5 +1,7 @@
 package io.mlog.kafka.records;
 
+import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.BrokerAddresses;
@@ -102,7 +104,7 @@ final class ProduceResponseBuilder {
             Optional<Refusal> topicError =
                     requestError.isPresent() || name.isEmpty()
                             ? requestError
-                            : authorize(name.get());
+                            : rejectFormerName(topic, name.get()).or(() -> authorize(name.get()));
             long bytesBefore = sizeBytes;
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionProduceResponse entry =
@@ -202,6 +204,34 @@ final class ProduceResponseBuilder {
                         new Refusal(
                                 ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                                 call.caller().principal() + " is not allowed to WRITE this topic"));
+    }
+
+    /**
+     * A client that sends a topic ID may still mean the name that the topic had before it was
+     * renamed. The error makes the client refresh its metadata, and its next connection is
+     * accepted. This check precedes the authorization, because clients do not retry after a denial.
+     */
+    private Optional<Refusal> rejectFormerName(TopicProduceData topic, String name) {
+        if (call.version() < FIRST_WITH_TOPIC_IDS) {
+            return Optional.empty();
+        }
+        MetadataImage image = topics.metadata();
+        long sinceIndex = call.connection().firstProduceIndex(image.appliedIndex());
+        KeptImage.Returned returned =
+                image.kept().returned().isEmpty()
+                        ? null
+                        : image.kept().returned().get(TopicIds.of(topic.topicId()));
+        if (returned == null
+                || returned.index() <= sinceIndex
+                || returned.formerName().equals(name)) {
+            return Optional.empty();
+        }
+        call.connection().endAfterReply();
+        return Optional.of(
+                new Refusal(
+                        ErrorCode.UNKNOWN_TOPIC_ID,
+                        "the topic with the id %s has a new name; refresh the metadata"
+                                .formatted(topic.topicId())));
     }
 
     private Optional<Refusal> validate(

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Turns kept data into a topic again. */
@@ -32,7 +33,8 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog topic undelete orders",
-            "  mlog topic undelete orders --as orders-old --dry-run"
+            "  mlog topic undelete orders --as orders-old --dry-run",
+            "  mlog topic undelete orders --reclaim-name"
         })
 final class UndeleteTopicCommand implements Callable<Integer> {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(30);
@@ -53,15 +55,28 @@ final class UndeleteTopicCommand implements Callable<Integer> {
                             + " whose name is free, and otherwise a name such as orders-undeleted.")
     private Optional<String> newName = Optional.empty();
 
+    @Option(
+            names = "--reclaim-name",
+            description =
+                    "Give the topic its former name, also if it is already back under another one."
+                            + " A topic that has the name gets one such as orders-displaced.")
+    private boolean reclaimName;
+
     @Option(names = "--dry-run", description = "Show what would come back, but change nothing.")
     private boolean dryRun;
 
     @Override
     public Integer call() throws InterruptedException {
         String name = topic.name();
+        if (reclaimName && newName.isPresent()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--reclaim-name and --as cannot be used together");
+        }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             UndeleteTopic.Response plan =
-                    admin.deletedTopics().planUndelete(name, entry.id(), newName);
+                    reclaimName
+                            ? admin.deletedTopics().planReclaimName(name, entry.id())
+                            : admin.deletedTopics().planUndelete(name, entry.id(), newName);
             plan.warnings().forEach(warning -> say("Warning: " + warning));
             if (dryRun) {
                 print(plan.done() ? "already undeleted" : "would undelete", plan);
@@ -79,7 +94,10 @@ final class UndeleteTopicCommand implements Callable<Integer> {
 
     private UndeleteTopic.Response undelete(DeletedTopics deleted, UndeleteTopic.Response plan)
             throws InterruptedException {
-        UndeleteTopic.Response result = plan.done() ? plan : deleted.undelete(plan);
+        UndeleteTopic.Response result = plan;
+        if (!plan.done()) {
+            result = reclaimName ? deleted.reclaimName(plan) : deleted.undelete(plan);
+        }
         long deadline = System.nanoTime() + connect.timeout().orElse(LEADER_WAIT).toNanos();
         while (!result.waitingFor().isEmpty() && System.nanoTime() - deadline < 0) {
             TimeUnit.MILLISECONDS.sleep(POLL_MS);

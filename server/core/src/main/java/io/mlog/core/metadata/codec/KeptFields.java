@@ -32,6 +32,7 @@ final class KeptFields {
     private static final int ADOPT = 4;
     private static final int ERASE = 5;
     private static final int END_TRANSACTION = 6;
+    private static final int RECLAIM = 7;
 
     private KeptFields() {}
 
@@ -217,6 +218,14 @@ final class KeptFields {
                 out.putText(undelete.name());
                 put(undelete.partitions(), out);
             }
+            case KeptStep.Reclaim reclaim -> {
+                out.putByte(RECLAIM);
+                out.putTopicId(reclaim.id());
+                out.putText(reclaim.name());
+                put(reclaim.partitions(), out);
+                out.putTopicId(reclaim.displaced());
+                out.putText(reclaim.displacedName());
+            }
             case KeptStep.Adopt adopt -> {
                 out.putByte(ADOPT);
                 out.putTopicId(adopt.id());
@@ -250,6 +259,13 @@ final class KeptFields {
                             in.takeTopicId(), takeOutcome(in), in.takeInt(), in.takeInt());
             case UNDELETE ->
                     new KeptStep.Undelete(in.takeTopicId(), in.takeText(), takeHolders(in));
+            case RECLAIM ->
+                    new KeptStep.Reclaim(
+                            in.takeTopicId(),
+                            in.takeText(),
+                            takeHolders(in),
+                            in.takeTopicId(),
+                            in.takeText());
             case ADOPT ->
                     new KeptStep.Adopt(
                             in.takeTopicId(), in.takeText(), in.takeText(), takeHolders(in));

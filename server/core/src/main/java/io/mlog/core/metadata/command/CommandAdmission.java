@@ -35,7 +35,9 @@ public interface CommandAdmission {
                 || command instanceof MetadataCommand.SetConfigs
                 || command instanceof MetadataCommand.ChangeAccess
                 || (command instanceof MetadataCommand.ChangeKept(KeptStep step)
-                        && (step instanceof KeptStep.Undelete || step instanceof KeptStep.Adopt))
+                        && (step instanceof KeptStep.Undelete
+                                || step instanceof KeptStep.Reclaim
+                                || step instanceof KeptStep.Adopt))
                 || (command instanceof MetadataCommand.ChangeLink change
                         && change.steps().stream().anyMatch(CommandAdmission::isOptional));
     }

@@ -70,6 +70,24 @@ public sealed interface KeptStep {
         }
     }
 
+    /**
+     * As {@link Undelete}, and first renames the topic that has the name. The ID can also be that
+     * of a live topic, which is then renamed and needs no {@code partitions}.
+     *
+     * @param displaced the ID of the topic that has the name, or zero
+     */
+    record Reclaim(
+            TopicId id,
+            String name,
+            List<Holders> partitions,
+            TopicId displaced,
+            String displacedName)
+            implements KeptStep {
+        public Reclaim {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
     /** As {@link Undelete}, for data that brokers have set aside and prepared under this ID. */
     record Adopt(TopicId id, String formerName, String name, List<Holders> partitions)
             implements KeptStep {
