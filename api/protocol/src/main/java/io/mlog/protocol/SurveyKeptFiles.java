@@ -19,9 +19,14 @@ public final class SurveyKeptFiles {
      * @param topicId if present, only the data with this ID, whose {@code logs} are also returned
      * @param topic if present, only the data with this former name
      * @param after if present, only the totals of later IDs
+     * @param verify whether to verify the checksums of the deleted topic with {@code topicId}
      */
     public record Request(
-            long index, Optional<TopicId> topicId, Optional<String> topic, Optional<TopicId> after)
+            long index,
+            Optional<TopicId> topicId,
+            Optional<String> topic,
+            Optional<TopicId> after,
+            @OmitDefault boolean verify)
             implements RpcRequest<Response> {
         @Override
         public Class<Response> responseType() {
@@ -55,6 +60,7 @@ public final class SurveyKeptFiles {
      * A range of one partition.
      *
      * @param exact whether no record from {@code committedOffset} on was committed
+     * @param holes the offsets that are missing or corrupt
      */
     public record Log(
             int partition,
@@ -64,5 +70,13 @@ public final class SurveyKeptFiles {
             long committedOffset,
             boolean exact,
             @Between(min = -1) int lastEpoch,
-            long bytes) {}
+            long bytes,
+            @OmitDefault List<Hole> holes) {
+        public Log {
+            holes = List.copyOf(holes);
+        }
+    }
+
+    /** The offsets from {@code startOffset} to before {@code endOffset}. */
+    public record Hole(long startOffset, long endOffset) {}
 }

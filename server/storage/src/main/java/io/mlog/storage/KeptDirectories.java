@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.file.CheckedFile;
@@ -149,6 +150,16 @@ public final class KeptDirectories {
      */
     public KeptLog describe(TopicIdPartition partition) throws IOException {
         return KeptLog.read(store, path(partition));
+    }
+
+    /**
+     * The offsets of a described directory that have no intact batches.
+     *
+     * @param verify whether to read every batch. Otherwise only missing segments are found.
+     */
+    public List<OffsetGap> holes(TopicIdPartition partition, KeptLog log, boolean verify)
+            throws IOException {
+        return log.holes(store, path(partition), verify);
     }
 
     /** The bytes of the directory's records; files that disappear meanwhile are not counted. */

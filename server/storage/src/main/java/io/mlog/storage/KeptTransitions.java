@@ -58,8 +58,13 @@ public final class KeptTransitions {
      */
     private final Map<PartitionName, PartitionLog> unwritten = new ConcurrentHashMap<>();
 
-    /** A log that takes no more appends, and that still has its partition's name. */
-    public record Closed(FoundPartition partition, KeptState state, boolean neverUsed) {}
+    /**
+     * A log that takes no more appends, and that still has its partition's name.
+     *
+     * @param wasOpen false if the state is from the checkpoints, which can be outdated
+     */
+    public record Closed(
+            FoundPartition partition, KeptState state, boolean neverUsed, boolean wasOpen) {}
 
     KeptTransitions(
             FileStore store,
@@ -122,7 +127,8 @@ public final class KeptTransitions {
                         highWatermark,
                         sound ? exactEpoch : KeptState.NOT_EXACT,
                         false),
-                neverUsed);
+                neverUsed,
+                true);
     }
 
     private void release(PartitionName name, PartitionLog log) {
@@ -148,7 +154,8 @@ public final class KeptTransitions {
                 deferred.list().contains(partition.name())
                         && !deferred.hasDirectory(partition.name())
                         && replay.endOffset(partition.name()) == 0
-                        && checkpoints.savedHighWatermark(partition.name()) == 0);
+                        && checkpoints.savedHighWatermark(partition.name()) == 0,
+                false);
     }
 
     /** Makes a closed log a kept directory, in a way that survives a power loss. */
@@ -165,13 +172,24 @@ public final class KeptTransitions {
                 replay.makeDurable(partition);
                 // An interrupted attempt, or an unfinished return, has left the better state.
                 if (KeptState.read(store, partition.directory()).equals(KeptState.NONE)) {
-                    log.state().write(store, partition.directory(), log.neverUsed());
+                    currentState(log).write(store, partition.directory(), log.neverUsed());
                 }
                 kept.moveIn(partition);
             }
             directories.syncRoot();
         });
         finished(partition.name());
+    }
+
+    /** Retention may have deleted segments since the last checkpoint of a log that was not open. */
+    private KeptState currentState(Closed log) throws IOException {
+        Path directory = log.partition().directory();
+        return log.wasOpen()
+                ? log.state()
+                : log.state()
+                        .startingAt(
+                                KeptLog.firstUndeleted(
+                                        store, directory, SegmentFiles.list(store, directory, "")));
     }
 
     /** Whether the log has neither files nor entries that a replay could turn into files. */
@@ -265,16 +283,13 @@ public final class KeptTransitions {
                 Path directory = kept.path(KeptDirectories.idOf(name));
                 KeptState state = KeptState.read(store, directory);
                 List<SegmentFiles> segments = SegmentFiles.list(store, directory, "");
-                boolean empty = segments.isEmpty();
                 points.put(
                         name,
                         new RecoveryPoint(
                                 name.topicId(),
-                                empty
-                                        ? new LogPosition(0, 0, 0)
-                                        : KeptLog.recoveryPoint(state, segments),
-                                empty ? 0 : KeptLog.startOffset(state, segments)));
-                highWatermarks.put(name, empty ? 0 : state.committedOffset());
+                                KeptLog.openingPoint(store, state, segments),
+                                KeptLog.startOffset(store, directory, state, segments)));
+                highWatermarks.put(name, state.committedOffset());
             }
             checkpoints.adopt(points, highWatermarks);
         });

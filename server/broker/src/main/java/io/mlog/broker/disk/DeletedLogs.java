@@ -21,6 +21,9 @@ import java.util.Set;
  * acted on the image that it passes. Any thread; blocks.
  */
 public final class DeletedLogs {
+    /** A verification reads at most this much, because the survey has a timeout. */
+    private static final long MAX_VERIFIED_BYTES = 64 << 20;
+
     private final DataDirectory directory;
     private final KeptDirectories kept;
     private final int self;
@@ -38,6 +41,17 @@ public final class DeletedLogs {
      *     lost
      */
     public List<KeptReplica> list(MetadataImage image, Set<TopicId> ids) throws IOException {
+        return list(image, ids, 0);
+    }
+
+    /** As {@link #list}, but also finds corrupt batches, as far as time permits. */
+    public List<KeptReplica> verify(MetadataImage image, TopicId id) throws IOException {
+        return list(image, Set.of(id), MAX_VERIFIED_BYTES);
+    }
+
+    private List<KeptReplica> list(MetadataImage image, Set<TopicId> ids, long verifiedBytes)
+            throws IOException {
+        long remainingBytes = verifiedBytes;
         List<KeptReplica> found = new ArrayList<>();
         for (TopicId id : ids.isEmpty() ? image.kept().topics().keySet() : ids) {
             KeptTopic topic = image.kept().topics().get(id);
@@ -50,18 +64,21 @@ public final class DeletedLogs {
                                 .formatted(topic.name()));
             }
             for (PartitionImage last : topic.partitions()) {
-                add(topic, last, found);
+                remainingBytes -= add(topic, last, remainingBytes, found);
             }
         }
         return found;
     }
 
-    private void add(KeptTopic topic, PartitionImage last, List<KeptReplica> found)
+    /** Verifies a log of at most {@code maxBytes}, and returns the verified bytes. */
+    private long add(KeptTopic topic, PartitionImage last, long maxBytes, List<KeptReplica> found)
             throws IOException {
         TopicIdPartition id = new TopicIdPartition(topic.id(), last.partition());
         try {
             if (kept.hasWhole(id)) {
                 KeptLog log = kept.describe(id);
+                long bytes = kept.sizeBytes(id);
+                boolean verify = bytes <= maxBytes;
                 found.add(
                         new KeptReplica(
                                 self,
@@ -75,11 +92,14 @@ public final class DeletedLogs {
                                 // The directory can be left from an earlier deletion.
                                 log.state().exactEpoch() == last.leaderEpoch(),
                                 log.lastEpoch(),
-                                kept.sizeBytes(id)));
+                                bytes,
+                                kept.holes(id, log, verify)));
+                return verify ? bytes : 0;
             }
         } catch (NoSuchFileException _) {
             // The log was dropped meanwhile.
         }
+        return 0;
     }
 
     /**

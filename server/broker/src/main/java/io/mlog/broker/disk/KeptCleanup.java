@@ -185,6 +185,7 @@ final class KeptCleanup {
                         ? 0
                         : replica.tiered().remote().bytes();
         return (log.endOffset() <= replica.log().logStartOffset() || epoch == log.lastEpoch())
+                && !replica.log().isCorrupt()
                 && replica.tiered().startOffset() <= log.startOffset()
                 && replica.undeletedEndOffset() >= log.endOffset()
                 && replica.log().sizeBytes() + remoteBytes >= bytes;

@@ -64,6 +64,10 @@ public final class KeptLogs implements Feature {
         return whenCurrent(image -> deleted.list(image, ids));
     }
 
+    public CompletableFuture<List<KeptReplica>> verify(TopicId id) {
+        return whenCurrent(image -> deleted.verify(image, id));
+    }
+
     public CompletableFuture<Void> prepare(TopicId id) {
         return whenCurrent(
                         image -> {

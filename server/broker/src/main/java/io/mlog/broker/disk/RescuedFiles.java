@@ -78,6 +78,14 @@ public final class RescuedFiles implements Feature, KeptFiles {
                                                         .toList()));
     }
 
+    @Override
+    public CompletableFuture<List<KeptReplica>> verify(TopicId id) {
+        boolean isDeletion =
+                metadata.get().kept().topic(id).map(KeptTopic::cause).orElse(null)
+                        instanceof KeptTopic.Deletion;
+        return isDeletion ? deleted.verify(id) : list(Set.of(id));
+    }
+
     private CompletableFuture<List<KeptReplica>> held(Set<TopicId> ids) {
         Set<TopicId> entries = new HashSet<>(metadata.get().kept().retentions().values());
         if (!ids.isEmpty()) {

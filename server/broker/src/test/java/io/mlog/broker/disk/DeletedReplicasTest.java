@@ -15,6 +15,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -175,6 +176,35 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         act();
 
         assertThat(hosted(ORDERS).log().logEndOffset()).isZero();
+    }
+
+    /** Three segments with one committed record each, and an uncommitted record in the last. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "1", "2", "012"})
+    void aMissingSegmentComesBackAsCorruptionAndMovesNoOffset(String lost) throws IOException {
+        create("orders", ORDERS_ID, List.of(List.of(1)));
+        for (int i = 0; i < 3; i++) {
+            hosted(ORDERS).log().roll();
+            append(0);
+        }
+        hosted(ORDERS).maintenance().flush();
+        append(0);
+        delete();
+        act();
+        for (char base : lost.toCharArray()) {
+            disk.delete(new SegmentFiles(directory.kept().path(ID), base - '0').log());
+        }
+
+        assertThat(survey())
+                .singleElement()
+                .matches(log -> log.startOffset() == 0 && log.committedOffset() == 3)
+                .matches(log -> log.endOffset() < 3 || !log.holes().isEmpty());
+        undelete("orders", 1, 1);
+        act();
+
+        assertThat(hosted(ORDERS).log().logStartOffset()).isZero();
+        assertThat(hosted(ORDERS).log().logEndOffset()).isGreaterThanOrEqualTo(3);
+        assertThat(hosted(ORDERS).log().isCorrupt()).isTrue();
     }
 
     @Test

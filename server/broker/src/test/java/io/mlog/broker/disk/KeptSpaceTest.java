@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.file.PartitionName;
@@ -111,7 +112,9 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
 
         directory.diskSpace().measure();
 
-        assertThat(directory.kept().describe(topic(1)).startOffset()).isEqualTo(100);
+        KeptLog rest = directory.kept().describe(topic(1));
+        assertThat(directory.kept().holes(topic(1), rest, false))
+                .containsExactly(new OffsetGap(0, 100));
         assertThat(new DeletedLogs(directory, 1).list(metadata.image(), Set.of())).isEmpty();
     }
 

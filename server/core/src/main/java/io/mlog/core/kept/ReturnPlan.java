@@ -4,6 +4,7 @@ import io.mlog.core.metadata.command.KeptStep.Holders;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.model.OffsetGap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -97,7 +98,10 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
         return partitions.stream().map(Partition::holders).toList();
     }
 
-    /** Every member of the last ISR has all committed records; the former leader has no others. */
+    /**
+     * Every member of the last ISR has all committed records; the former leader has no others. A
+     * log with holes leads only if no log is intact. The replicas then repair each other (R17).
+     */
     private static Partition ofDeleted(
             PartitionImage former, List<KeptReplica> logs, RemoteLog stored, Set<Integer> away) {
         long committed = logs.stream().mapToLong(KeptReplica::committedOffset).max().orElse(0);
@@ -107,11 +111,14 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
                         .filter(log -> log.endOffset() >= committed)
                         .toList();
         if (!inSync.isEmpty()) {
+            List<KeptReplica> intact =
+                    inSync.stream().filter(log -> log.holes().isEmpty()).toList();
+            List<KeptReplica> usable = intact.isEmpty() ? inSync : intact;
             List<KeptReplica> exact =
-                    inSync.stream()
+                    usable.stream()
                             .filter(log -> log.exact() && log.committedOffset() == committed)
                             .toList();
-            List<KeptReplica> chosen = exact.isEmpty() ? inSync : exact;
+            List<KeptReplica> chosen = exact.isEmpty() ? usable : exact;
             KeptReplica best =
                     chosen.stream()
                             .max(Comparator.comparingLong(KeptReplica::endOffset))
@@ -121,7 +128,7 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
                     holders(chosen.stream().map(KeptReplica::brokerId).toList(), logs),
                     joined(new Range(best.startOffset(), end), stored),
                     best.bytes() + stored.bytes(),
-                    List.of(),
+                    unrepairable(best, logs, stored),
                     List.of());
         }
         List<Integer> awaited = former.lastSet().stream().filter(away::contains).toList();
@@ -139,12 +146,44 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
         Range local =
                 best == null ? new Range(0, 0) : new Range(best.startOffset(), committedEnd(best));
         Range offsets = joined(local, stored);
+        List<Range> missing = new ArrayList<>();
+        if (best != null) {
+            missing.addAll(unrepairable(best, logs, stored));
+        }
+        missing.add(new Range(offsets.to, UNKNOWN));
         return new Partition(
                 holders(best == null ? List.of() : List.of(best.brokerId()), logs),
                 offsets,
                 (best == null ? 0 : best.bytes()) + stored.bytes(),
-                List.of(new Range(offsets.to, UNKNOWN)),
+                missing,
                 former.replicas().stream().filter(away::contains).toList());
+    }
+
+    /** The holes of a log for which neither another log nor the store has committed records. */
+    private static List<Range> unrepairable(
+            KeptReplica chosen, List<KeptReplica> logs, RemoteLog stored) {
+        List<Range> sources = new ArrayList<>();
+        for (KeptReplica log : logs) {
+            long end = log.lastEpoch() == chosen.lastEpoch() ? log.endOffset() : committedEnd(log);
+            sources.addAll(without(new Range(log.startOffset(), end), log.holes()));
+        }
+        sources.addAll(without(new Range(stored.start(), stored.end()), stored.gaps()));
+        return chosen.holes().stream()
+                .flatMap(hole ->
+                        uncovered(
+                                new Range(hole.from(), hole.to()),
+                                sources.stream().filter(it -> it.from < hole.to()).toList())
+                                .stream())
+                .toList();
+    }
+
+    private static List<Range> without(Range whole, List<OffsetGap> gaps) {
+        return uncovered(
+                whole,
+                gaps.stream()
+                        .filter(gap -> gap.from() < whole.to)
+                        .map(gap -> new Range(gap.from(), gap.to()))
+                        .toList());
     }
 
     /**
@@ -245,12 +284,7 @@ public record ReturnPlan(List<Partition> partitions, List<Copy> copies) {
             // The start of the remote log also applies to the local logs.
             returned.removeIf(range -> range.to <= stored.start());
             returned.replaceAll(range -> new Range(Math.max(range.from, stored.start()), range.to));
-            List<Range> gaps =
-                    stored.gaps().stream()
-                            .filter(gap -> gap.from() < stored.end())
-                            .map(gap -> new Range(gap.from(), gap.to()))
-                            .toList();
-            returned.addAll(uncovered(new Range(stored.start(), stored.end()), gaps));
+            returned.addAll(without(new Range(stored.start(), stored.end()), stored.gaps()));
             all.add(new Range(stored.start(), stored.end()));
         }
         int epoch = lastEpoch(logsOf(best, logs));

@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,22 @@ class ReturnPlanTest {
 
         assertThat(plan.isComplete()).isTrue();
         assertThat(first(plan).holders().brokers()).containsExactly(2);
+    }
+
+    @Test
+    void aLogWithAHoleDoesNotLeadWhileAnotherIsIntact() {
+        ReturnPlan plan = deleted(Set.of(), withHole(1, 0, 30), log(2, 100, 90, false));
+
+        assertThat(plan.isComplete()).isTrue();
+        assertThat(first(plan).holders().brokers()).containsExactly(2);
+    }
+
+    @Test
+    void onlyTheOffsetsThatEveryLogLacksAreMissing() {
+        assertThat(deleted(Set.of(), withHole(1, 0, 30), withHole(2, 30, 60)).isComplete())
+                .isTrue();
+        assertThat(first(deleted(Set.of(), withHole(1, 0, 30), withHole(2, 20, 60))).missing())
+                .containsExactly(new Range(20, 30));
     }
 
     @Test
@@ -202,6 +219,22 @@ class ReturnPlanTest {
     private static KeptReplica log(int broker, long end, long committed, boolean exact) {
         return new KeptReplica(
                 broker, ID, "t", 0, KeptReplica.Kind.DELETED, 0, end, committed, exact, 0, end);
+    }
+
+    private static KeptReplica withHole(int broker, long from, long to) {
+        return new KeptReplica(
+                broker,
+                ID,
+                "t",
+                0,
+                KeptReplica.Kind.DELETED,
+                0,
+                100,
+                100,
+                broker == 1,
+                0,
+                100,
+                List.of(new OffsetGap(from, to)));
     }
 
     private static KeptReplica piece(int broker, long start, long end) {

@@ -30,7 +30,10 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
     CompletableFuture<SurveyKeptFiles.Response> survey(SurveyKeptFiles.Request request) {
         Set<TopicId> ids = request.topicId().map(Set::of).orElse(Set.of());
         return topics.actedOn(request.index(), METADATA_WAIT_MS)
-                .thenCompose(_ -> files.list(ids))
+                .thenCompose(_ ->
+                        request.verify() && request.topicId().isPresent()
+                                ? files.verify(request.topicId().get())
+                                : files.list(ids))
                 .thenApplyAsync(found -> response(request, found), worker);
     }
 
@@ -152,6 +155,9 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
                 log.committedOffset(),
                 log.exact(),
                 log.lastEpoch(),
-                log.bytes());
+                log.bytes(),
+                log.holes().stream()
+                        .map(it -> new SurveyKeptFiles.Hole(it.from(), it.to()))
+                        .toList());
     }
 }

@@ -35,7 +35,7 @@ final class ReturnText {
         for (int i = 0; i < plan.partitions().size(); i++) {
             ReturnPlan.Partition partition = plan.partitions().get(i);
             for (ReturnPlan.Range range : partition.missing()) {
-                text.add(i, missing(range));
+                text.add(i, missing(range, cause));
             }
             if (!partition.unreachable().isEmpty()) {
                 text.add(i, unreachable(image, partition));
@@ -43,7 +43,9 @@ final class ReturnText {
         }
         List<String> warnings = text.sentences();
         if (cause.equals(ListDeletedTopics.DELETION)) {
-            if (plan.partitions().stream().anyMatch(each -> !each.missing().isEmpty())) {
+            if (plan.partitions().stream()
+                    .flatMap(each -> each.missing().stream())
+                    .anyMatch(range -> range.to() == ReturnPlan.UNKNOWN)) {
                 warnings.add(
                         "The offsets of groups can be beyond the end of these partitions: check them, and reset them with 'mlog group seek'.");
             }
@@ -104,7 +106,11 @@ final class ReturnText {
                         .isPresent();
     }
 
-    private static String missing(ReturnPlan.Range range) {
+    private static String missing(ReturnPlan.Range range, String cause) {
+        if (range.to() != ReturnPlan.UNKNOWN && cause.equals(ListDeletedTopics.DELETION)) {
+            return "no reachable broker has an intact copy of the offsets %d to %d. Reading them fails until a replica repairs them, or until you run 'mlog topic accept-loss'."
+                    .formatted(range.from(), range.to() - 1);
+        }
         return range.to() == ReturnPlan.UNKNOWN
                 ? "no in-sync replica has kept its log, so committed records from offset %d on may be missing."
                         .formatted(range.from())

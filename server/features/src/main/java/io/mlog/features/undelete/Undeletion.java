@@ -14,6 +14,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicId;
@@ -250,7 +251,8 @@ final class Undeletion {
                                 image.appliedIndex(),
                                 id,
                                 Optional.of(request.topic()),
-                                Optional.empty()));
+                                Optional.empty(),
+                                true));
         unreachable.addAll(responses.failures().keySet());
         return responses.received();
     }
@@ -267,7 +269,10 @@ final class Undeletion {
                 range.committedOffset(),
                 range.exact(),
                 range.lastEpoch(),
-                range.bytes());
+                range.bytes(),
+                range.holes().stream()
+                        .map(it -> new OffsetGap(it.startOffset(), it.endOffset()))
+                        .toList());
     }
 
     private String name(Candidate entry) {

@@ -104,7 +104,8 @@ public final class Undeletions implements Feature, UndeleteService {
                                             image.appliedIndex(),
                                             Optional.empty(),
                                             request.topic(),
-                                            request.after()));
+                                            request.after(),
+                                            false));
                     return listing(image)
                             .page(
                                     request,

@@ -139,6 +139,11 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                     }
 
                     @Override
+                    public CompletableFuture<List<KeptReplica>> verify(TopicId id) {
+                        return list(Set.of(id));
+                    }
+
+                    @Override
                     public CompletableFuture<Void> copy(TopicId id, List<ReturnPlan.Copy> copies) {
                         if (failingToCopy) {
                             return failed(ErrorCode.STORAGE_ERROR, "the source has stopped");

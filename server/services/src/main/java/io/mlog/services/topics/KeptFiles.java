@@ -27,6 +27,9 @@ public interface KeptFiles {
      */
     CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids);
 
+    /** The logs with this ID. For a deleted topic, it also looks for corrupt batches. */
+    CompletableFuture<List<KeptReplica>> verify(TopicId id);
+
     /** Copies the ranges of a retention entry whose holder is this broker. */
     CompletableFuture<Void> copy(TopicId id, List<ReturnPlan.Copy> copies);
 
