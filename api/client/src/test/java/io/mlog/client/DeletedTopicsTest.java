@@ -90,6 +90,10 @@ class DeletedTopicsTest {
                 0,
                 index,
                 OptionalLong.of(1),
-                OptionalLong.of(2));
+                OptionalLong.of(2),
+                0,
+                0,
+                false,
+                "");
     }
 }

@@ -34,7 +34,7 @@ public final class ListDeletedTopics {
      * @param topic if present, only the entries with this former topic name
      * @param after the {@code next} of the previous page
      * @param metadataOnly true to query no broker for its files. The response then has no local
-     *     sizes and no data that was set aside.
+     *     sizes, no missing files and no data that was set aside.
      */
     public record Request(
             Optional<String> topic, Optional<TopicId> after, @OmitDefault boolean metadataOnly)
@@ -82,6 +82,11 @@ public final class ListDeletedTopics {
      *     for data that was set aside
      * @param untilMs when the entry expires, unless a disk needs the space earlier; empty for data
      *     that was set aside, which never expires
+     * @param incompletePartitions the partitions of a deleted topic of which no broker has a
+     *     complete log
+     * @param unknownPartitions those whose complete log can only be on an unreachable broker
+     * @param lost whether files are missing, and no record remains
+     * @param problem what is missing or unknown of a deleted topic, as sentences
      */
     public record Entry(
             String topic,
@@ -93,7 +98,11 @@ public final class ListDeletedTopics {
             long remoteBytes,
             @OmitDefault long index,
             OptionalLong sinceMs,
-            OptionalLong untilMs) {
+            OptionalLong untilMs,
+            @OmitDefault int incompletePartitions,
+            @OmitDefault int unknownPartitions,
+            @OmitDefault boolean lost,
+            @OmitDefault String problem) {
         /** Whether a broker has set the data aside. It may be the only copy of its records. */
         public boolean isSetAside() {
             return untilMs.isEmpty();

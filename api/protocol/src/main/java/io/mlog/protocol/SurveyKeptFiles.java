@@ -52,9 +52,23 @@ public final class SurveyKeptFiles {
      *
      * @param setAside the cause, if this broker's metadata does not know the ID
      * @param partitions the highest partition index plus one
+     * @param incomplete the partitions of a deleted topic of which this broker lacks the log or a
+     *     segment, although it was in their last ISR
      */
     public record Total(
-            TopicId topicId, String topic, Optional<String> setAside, int partitions, long bytes) {}
+            TopicId topicId,
+            String topic,
+            Optional<String> setAside,
+            int partitions,
+            long bytes,
+            @OmitDefault List<Incomplete> incomplete) {
+        public Total {
+            incomplete = List.copyOf(incomplete);
+        }
+    }
+
+    /** A partition whose kept log is missing or incomplete. */
+    public record Incomplete(int partition) {}
 
     /**
      * A range of one partition.

@@ -27,7 +27,7 @@ import io.mlog.services.remote.RestoreService;
 import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.security.Caller;
 import io.mlog.services.shares.ShareService;
-import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.KeptData;
 import io.mlog.services.transactions.TransactionService;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -112,6 +112,6 @@ final class ServiceAssembly {
                 features.service(RestoreService.class),
                 features.service(ShareService.Source.class),
                 broker.workers(),
-                features.service(KeptFiles.class));
+                features.service(KeptData.class));
     }
 }

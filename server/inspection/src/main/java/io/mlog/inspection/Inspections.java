@@ -240,6 +240,7 @@ public final class Inspections {
                                 () ->
                                         new PreviewLookup(
                                                         services.broker(),
+                                                        services.keptData(),
                                                         logs,
                                                         image,
                                                         request,

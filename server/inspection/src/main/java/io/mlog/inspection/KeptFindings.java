@@ -1,9 +1,11 @@
 package io.mlog.inspection;
 
+import io.mlog.core.kept.KeptHoldings;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.model.ByteSize;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
 import io.mlog.model.Remedy;
@@ -17,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -27,13 +30,26 @@ import java.util.stream.Collectors;
  */
 final class KeptFindings {
     private static final int NAMED_DELETIONS = 2;
+    private static final String UNKNOWN =
+            " What the brokers still have is unknown, because they did not respond in time.";
 
     private final List<KeptTopic> newestFirst;
     private final long windowMs;
     private final long nowMs;
+    private final Function<KeptTopic, Optional<KeptHoldings>> survey;
 
-    /** With a {@code topic}, only the entries with that former name count. */
-    KeptFindings(MetadataImage image, Caller caller, Optional<String> topic, long nowMs) {
+    /**
+     * With a {@code topic}, only the entries with that former name count.
+     *
+     * @param survey returns what the brokers have of an entry, or nothing if that is unknown
+     */
+    KeptFindings(
+            MetadataImage image,
+            Caller caller,
+            Optional<String> topic,
+            long nowMs,
+            Function<KeptTopic, Optional<KeptHoldings>> survey) {
+        this.survey = survey;
         this.newestFirst =
                 image.kept().topics().values().stream()
                         .filter(entry -> topic.orElse(entry.name()).equals(entry.name()))
@@ -75,14 +91,8 @@ final class KeptFindings {
                         .toList();
         int unnamed = deleted.size() - named.size();
         for (KeptTopic entry : named) {
-            String sentence = advice(entry) + others(unnamed, "more deleted topic");
-            report.topic(
-                    Level.ADVICE,
-                    FindingCause.DATA_KEPT,
-                    entry.name(),
-                    0,
-                    sentence,
-                    undelete(entry));
+            report.add(
+                    finding("topic", entry.name(), entry, others(unnamed, "more deleted topic")));
             unnamed = 0;
         }
         reportRetention(report, withFiles);
@@ -110,13 +120,24 @@ final class KeptFindings {
 
     private FindingReport.Entry finding(
             String kind, String subject, KeptTopic entry, String others) {
+        Optional<KeptHoldings> files = survey.apply(entry);
+        if (files.filter(KeptHoldings::isLost).isPresent()) {
+            return new FindingReport.Entry(
+                    Level.ADVICE,
+                    FindingCause.DATA_KEPT,
+                    kind,
+                    subject,
+                    0,
+                    "A topic named %s was deleted. %s%s"
+                            .formatted(entry.name(), files.orElseThrow().problem(), others));
+        }
         return new FindingReport.Entry(
                 Level.ADVICE,
                 FindingCause.DATA_KEPT,
                 kind,
                 subject,
                 0,
-                advice(entry) + others,
+                advice(entry, files) + others,
                 undelete(entry));
     }
 
@@ -133,18 +154,38 @@ final class KeptFindings {
         return Remedy.of("topic undelete").topic(entry.name()).with("--id=" + entry.id());
     }
 
-    private String advice(KeptTopic entry) {
+    private String advice(KeptTopic entry, Optional<KeptHoldings> files) {
         String name = entry.name();
         Instant until = Instant.ofEpochSecond(entry.untilMs(windowMs, nowMs) / 1000);
         Remedy command = undelete(entry);
         return switch (entry.cause()) {
             case KeptTopic.Deletion _ ->
-                    "A topic named %s was deleted, and is kept until %s. To bring it back, run %s."
-                            .formatted(name, until, command);
+                    files.filter(KeptHoldings::isComplete).isPresent()
+                            ? "A topic named %s was deleted, and is kept until %s.%s To bring it back, run %s."
+                                    .formatted(name, until, problem(files), command)
+                            : "A topic named %s was deleted.%s To bring back what remains, run %s before %s."
+                                    .formatted(name, problem(files), command, until);
             case KeptTopic.Retention _ ->
-                    "The retention of %s was shortened, and the records that this removes are kept until %s. If that was a mistake, correct the retention, and then run %s."
-                            .formatted(name, until, command);
+                    "The retention of %s was shortened, and the records that this removes are kept until %s, unless a disk needs their space.%s If that was a mistake, correct the retention, and then run %s."
+                            .formatted(
+                                    name,
+                                    until,
+                                    files.map(KeptFindings::amount).orElse(UNKNOWN),
+                                    command);
         };
+    }
+
+    private static String problem(Optional<KeptHoldings> files) {
+        return files.map(KeptHoldings::problem)
+                .map(text -> text.isEmpty() ? "" : " " + text)
+                .orElse(UNKNOWN);
+    }
+
+    private static String amount(KeptHoldings files) {
+        long bytes = files.localBytes() + files.remoteBytes();
+        return files.unreachable().isEmpty()
+                ? " The cluster has %s of them.".formatted(bytes == 0 ? "none" : ByteSize.of(bytes))
+                : " What %s has kept is unknown.".formatted(String.join(", ", files.unreachable()));
     }
 
     private static String others(int count, String noun) {

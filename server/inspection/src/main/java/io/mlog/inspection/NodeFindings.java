@@ -1,7 +1,9 @@
 package io.mlog.inspection;
 
+import io.mlog.core.kept.KeptHoldings;
 import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -57,6 +59,9 @@ public final class NodeFindings {
     private final List<Diagnosis> findings = new ArrayList<>();
     private final List<PartitionStatus> corruptFollowers = new ArrayList<>();
 
+    /** Whether to query other brokers for their kept files. One failure ends that. */
+    private boolean surveys = true;
+
     /** What a broker's state does to the partitions that are asked about. */
     private static final class Effects {
         boolean away;
@@ -76,10 +81,15 @@ public final class NodeFindings {
         this.nodeId = self == null ? "this broker" : self.nodeId();
     }
 
-    /** Returns every finding of this broker. May wait for the locks of partitions. */
+    /**
+     * Returns every finding of this broker, without querying others. May wait for the locks of
+     * partitions.
+     */
     public static List<Finding> all(Services services, long nowMs) {
         var request = new ListFindings.Request(Optional.empty(), OptionalInt.empty(), false);
-        return new NodeFindings(services, request, nowMs).run(Caller.UNRESTRICTED).findings();
+        NodeFindings findings = new NodeFindings(services, request, nowMs);
+        findings.surveys = false;
+        return findings.run(Caller.UNRESTRICTED).findings();
     }
 
     ListFindings.Response run(Caller caller) {
@@ -139,7 +149,12 @@ public final class NodeFindings {
             if (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
                 throw failure;
             }
-            throw new KeptFindings(services.topics().metadata(), caller, request.topic(), nowMs)
+            throw new KeptFindings(
+                            services.topics().metadata(),
+                            caller,
+                            request.topic(),
+                            nowMs,
+                            this::survey)
                     .newest()
                     .map(advice ->
                             new MlogException(
@@ -149,7 +164,7 @@ public final class NodeFindings {
     }
 
     private void reportKept(Caller caller, FeatureFindings report) {
-        KeptFindings kept = new KeptFindings(image, caller, request.topic(), nowMs);
+        KeptFindings kept = new KeptFindings(image, caller, request.topic(), nowMs, this::survey);
         if (request.topic().isEmpty()) {
             kept.report(report, this::withKeptFiles);
             return;
@@ -157,9 +172,26 @@ public final class NodeFindings {
         kept.newest().filter(advice -> report.covers(advice.subject())).ifPresent(report::add);
     }
 
+    private Optional<KeptHoldings> survey(KeptTopic entry) {
+        if (!surveys) {
+            return Optional.empty();
+        }
+        Optional<KeptHoldings> files =
+                services.keptData()
+                        .survey(entry)
+                        .thenApply(Optional::of)
+                        .exceptionally(_ -> Optional.empty())
+                        .completeOnTimeout(
+                                Optional.empty(), KEPT_FILES_WAIT_MS, TimeUnit.MILLISECONDS)
+                        .join();
+        surveys = files.isPresent();
+        return files;
+    }
+
     /** If the files cannot be listed, every entry may have some, and the advice is still true. */
     private Set<TopicId> withKeptFiles(Set<TopicId> ids) {
-        return services.keptFiles()
+        return services.keptData()
+                .local()
                 .list(ids)
                 .thenApply(kept -> kept.stream().map(KeptReplica::id).collect(Collectors.toSet()))
                 .exceptionally(_ -> ids)

@@ -8,10 +8,12 @@ import io.mlog.core.metadata.DeletionProtection;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.core.metadata.image.TopicConfigs;
@@ -23,6 +25,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.Operation;
 import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicId;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.PreviewChanges;
 import io.mlog.protocol.PreviewChanges.Alteration;
@@ -31,21 +34,30 @@ import io.mlog.services.cluster.BrokerService;
 import io.mlog.services.records.PartitionStatus;
 import io.mlog.services.security.Caller;
 import io.mlog.services.text.DurationWords;
+import io.mlog.services.topics.KeptData;
 import io.mlog.services.topics.RecordLoss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the response to one PreviewChanges request. One use; blocks. */
 final class PreviewLookup {
+    private static final long DISK_WAIT_MS = 1000;
+
+    private final int self;
+    private final KeptData kept;
     private final MetadataImage image;
     private final PreviewChanges.Request request;
     private final Caller caller;
@@ -54,6 +66,9 @@ final class PreviewLookup {
     private final RecordCounter counter;
     private final List<Effect> effects = new ArrayList<>();
     private boolean restricted;
+
+    /** The topics whose files this broker would drop; null until it is needed. */
+    private @Nullable Set<TopicId> dropped;
 
     /** For how long an effect can be undone, and the same as a sentence. */
     private record Undo(OptionalLong ms, String sentence) {
@@ -67,11 +82,14 @@ final class PreviewLookup {
 
     PreviewLookup(
             BrokerService broker,
+            KeptData kept,
             LedLogs logs,
             MetadataImage image,
             PreviewChanges.Request request,
             Caller caller,
             long nowMs) {
+        this.self = broker.brokerId();
+        this.kept = kept;
         this.image = image;
         this.request = request;
         this.caller = caller;
@@ -123,7 +141,9 @@ final class PreviewLookup {
                     "topic",
                     List.of("all its records are deleted"),
                     PartitionStatus::highWatermark,
-                    request.permanently() ? Undo.never("the deletion is permanent") : window());
+                    request.permanently()
+                            ? Undo.never("the deletion is permanent")
+                            : window(topic, true));
         }
     }
 
@@ -231,7 +251,7 @@ final class PreviewLookup {
         }
         long ms = loss.limitAfter(RETENTION_MS);
         long bytes = loss.limitAfter(RETENTION_BYTES);
-        Undo undo = window();
+        Undo undo = window(topic, false);
         if (ms == Long.MAX_VALUE && bytes == Long.MAX_VALUE) {
             undo = Undo.NOT_NEEDED;
         } else if (undo.ms.isPresent() && !shorter) {
@@ -264,19 +284,65 @@ final class PreviewLookup {
         return sentences;
     }
 
-    private Undo window() {
+    private Undo window(TopicImage topic, boolean whole) {
         long windowMs = KeptImage.windowMs(settings.image());
         if (image.level() < MetadataLevel.KEPT_TOPICS) {
             return Undo.never(
                     "the cluster has metadata version %d, and keeps deleted data only from version %d"
                             .formatted(image.level(), MetadataLevel.KEPT_TOPICS));
         }
-        return windowMs == 0
-                ? Undo.never(KeptImage.WINDOW + " is 0")
+        if (windowMs == 0) {
+            return Undo.never(KeptImage.WINDOW + " is 0");
+        }
+        return dropped().contains(topic.id())
+                ? withoutSpace(topic, whole)
                 : new Undo(
                         OptionalLong.of(windowMs),
                         "This can be undone for %s, unless a disk fills up: see 'mlog topic deleted'."
                                 .formatted(DurationWords.of(windowMs)));
+    }
+
+    /** Clients prefer this to the other brokers' sentences, because it has no duration. */
+    private Undo withoutSpace(TopicImage topic, boolean whole) {
+        BrokerImage broker = image.brokers().get(self);
+        String disk =
+                "the disk of %s is nearly full"
+                        .formatted(broker == null ? "a broker" : broker.nodeId());
+        if (!whole) {
+            return new Undo(
+                    OptionalLong.empty(),
+                    "This may be final, because %s and can drop these records at once."
+                            .formatted(disk));
+        }
+        boolean onlyHere =
+                image.remote().of(topic.id()).values().stream().allMatch(RemoteLog::isEmpty)
+                        && topic.partitions().stream()
+                                .allMatch(each -> each.replicas().equals(List.of(self)));
+        return onlyHere
+                ? Undo.never(disk + " and needs the space")
+                : new Undo(
+                        OptionalLong.empty(),
+                        "This may be final, because %s and drops its files at once. Only records on brokers with free space, or in the remote store, can be brought back."
+                                .formatted(disk));
+    }
+
+    /** If the disk does not respond, the usual sentence applies, which names that risk. */
+    private Set<TopicId> dropped() {
+        if (dropped == null) {
+            Set<TopicId> ids = new HashSet<>();
+            Stream.concat(
+                            request.deleteTopics().stream(),
+                            request.alterTopics().stream().map(Alteration::topic))
+                    .forEach(name -> image.topic(name).ifPresent(topic -> ids.add(topic.id())));
+            dropped =
+                    kept.local()
+                            .wouldDrop(
+                                    settings.changeDefaults() ? image.topicNames().keySet() : ids)
+                            .exceptionally(_ -> Set.of())
+                            .completeOnTimeout(Set.of(), DISK_WAIT_MS, TimeUnit.MILLISECONDS)
+                            .join();
+        }
+        return dropped;
     }
 
     /** Adds an effect on all partitions, if there is a reason. */

@@ -2,7 +2,9 @@ package io.mlog.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.kept.KeptHoldings;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -13,6 +15,7 @@ import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.model.OffsetAndEpoch;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Services;
 import io.mlog.services.memory.MemoryBudget;
@@ -29,6 +32,9 @@ import io.mlog.services.records.RecordService;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.topics.ConfigEntry;
+import io.mlog.services.topics.KeptData;
+import io.mlog.services.topics.KeptFiles;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -50,6 +56,10 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
 
     final FakeTopics topics = new FakeTopics();
     final Set<String> offlineNodes = new HashSet<>();
+
+    /** The topics whose files this broker would drop. */
+    final Set<TopicId> withoutSpace = new HashSet<>();
+
     final Inspections inspections;
     Optional<String> controller = Optional.of("n1");
 
@@ -85,7 +95,7 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
                         unused.restore(),
                         unused.shares(),
                         unused.workers(),
-                        unused.keptFiles());
+                        new FullDisk());
         inspections =
                 new Inspections(
                         services, InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)), memory);
@@ -123,6 +133,25 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
                 topic,
                 new TopicImage(topic, before.id(), partitions, Map.of("min.insync.replicas", "2")));
         return log(name);
+    }
+
+    private final class FullDisk implements KeptData {
+        @Override
+        public KeptFiles local() {
+            return (KeptFiles)
+                    Proxy.newProxyInstance(
+                            KeptFiles.class.getClassLoader(),
+                            new Class<?>[] {KeptFiles.class},
+                            (_, method, _) -> {
+                                assertThat(method.getName()).isEqualTo("wouldDrop");
+                                return CompletableFuture.completedFuture(withoutSpace);
+                            });
+        }
+
+        @Override
+        public CompletableFuture<KeptHoldings> survey(KeptTopic entry) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private MemoryLog log(TopicPartition partition) {

@@ -2,6 +2,7 @@ package io.mlog.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.kept.KeptHoldings;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -30,6 +31,8 @@ final class KeptFindingsTest {
     private final Map<TopicId, KeptTopic> entries = new HashMap<>();
     private final Set<TopicId> withFiles = new HashSet<>();
     private Caller caller = Caller.UNRESTRICTED;
+    private Optional<KeptHoldings> files =
+            Optional.of(new KeptHoldings(1, 0, List.of(), List.of(), 1, 0, 0));
 
     @Test
     void aDeletedTopicIsANoteWithItsCommandAndItsExpiry() {
@@ -45,6 +48,24 @@ final class KeptFindingsTest {
                                 0,
                                 "A topic named orders was deleted, and is kept until 1970-01-02T00:00:01Z. To bring it back, run mlog topic undelete orders --id=%s."
                                         .formatted(id)));
+    }
+
+    @Test
+    void aDeletedTopicCountsAsKeptOnlyIfTheBrokersHaveItsFiles() {
+        delete("orders");
+
+        files = Optional.of(new KeptHoldings(0, 0, List.of("node-1"), List.of(), 1, 1, 0));
+        assertThat(about("orders").orElseThrow())
+                .contains("node-1", "No record can be brought back")
+                .doesNotContain("kept until", "undelete");
+
+        files = Optional.of(new KeptHoldings(0, 0, List.of(), List.of("node-2"), 1, 0, 1));
+        assertThat(about("orders").orElseThrow())
+                .contains("unknown, because node-2", "mlog topic undelete")
+                .doesNotContain("kept until");
+
+        files = Optional.empty();
+        assertThat(about("orders").orElseThrow()).contains("unknown").doesNotContain("kept until");
     }
 
     @Test
@@ -128,7 +149,8 @@ final class KeptFindingsTest {
     private List<Finding> findings() {
         var request = new ListFindings.Request(Optional.empty(), OptionalInt.empty(), false);
         FeatureFindings report = new FeatureFindings(caller, request, "cluster", "node-1");
-        new KeptFindings(image(), caller, Optional.empty(), 0).report(report, _ -> withFiles);
+        new KeptFindings(image(), caller, Optional.empty(), 0, _ -> files)
+                .report(report, _ -> withFiles);
         for (Diagnosis each : report.all()) {
             assertThat(each.remedies())
                     .singleElement()
@@ -139,7 +161,7 @@ final class KeptFindingsTest {
     }
 
     private Optional<String> about(String topic) {
-        return new KeptFindings(image(), caller, Optional.of(topic), 0)
+        return new KeptFindings(image(), caller, Optional.of(topic), 0, _ -> files)
                 .newest()
                 .map(FindingReport.Entry::sentence);
     }

@@ -2,6 +2,7 @@ package io.mlog.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.Operation;
 import io.mlog.protocol.AlterTopic;
@@ -76,6 +77,20 @@ class PreviewTest {
 
         assertThat(effect.undoMs()).isEmpty();
         assertThat(effect.undo()).contains("cannot be undone", "metadata version 1,");
+    }
+
+    @Test
+    void aDeletionIsNotCalledReversibleIfThisBrokerWouldDropTheFiles() {
+        broker.topics.metadataVersion = MetadataLevel.NEWEST;
+        broker.addPartition("lone", 1, List.of(1), List.of(1));
+        assertThat(only(Request.ofDeletion("lone", false)).undoMs()).isPresent();
+
+        broker.withoutSpace.addAll(broker.topics.metadata().topicNames().keySet());
+
+        Effect lone = only(Request.ofDeletion("lone", false));
+        assertThat(lone.undoMs()).isEmpty();
+        assertThat(lone.undo()).contains("cannot be undone, because the disk of n1 is nearly full");
+        assertThat(only(Request.ofDeletion("orders", false)).undo()).contains("may be final", "n1");
     }
 
     @Test

@@ -25,7 +25,7 @@ import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.remote.RestoreService;
 import io.mlog.services.schemas.SchemaService;
-import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.KeptData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -98,7 +98,7 @@ final class KafkaExchange {
                 Unused.service(RestoreService.class),
                 shares::start,
                 Unused.workers(),
-                Unused.service(KeptFiles.class));
+                Unused.service(KeptData.class));
     }
 
     private static ByteBuffer emptyResponse(GroupRequest request) {

@@ -19,7 +19,7 @@ import io.mlog.services.shares.AcquiredRecords;
 import io.mlog.services.shares.DeliveryStatus;
 import io.mlog.services.shares.ShareFetchCommand;
 import io.mlog.services.shares.ShareService;
-import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.KeptData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +65,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
                         unused.restore(),
                         () -> this,
                         Unused.workers(),
-                        Unused.service(KeptFiles.class));
+                        Unused.service(KeptData.class));
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(1, request, payload);
         new JsonRpc(

@@ -28,7 +28,7 @@ import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.security.SecurityService;
 import io.mlog.services.shares.ShareService;
 import io.mlog.services.topics.ConfigChange;
-import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.KeptData;
 import io.mlog.services.topics.NewTopic;
 import io.mlog.services.transactions.TransactionService;
 import java.util.List;
@@ -119,7 +119,7 @@ final class TwoBrokers {
                 Unused.service(RestoreService.class),
                 () -> Unused.service(ShareService.class),
                 Unused.workers(),
-                Unused.service(KeptFiles.class));
+                Unused.service(KeptData.class));
     }
 
     void createSlowTopics() {

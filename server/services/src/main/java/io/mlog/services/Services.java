@@ -14,7 +14,7 @@ import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.security.SecurityService;
 import io.mlog.services.shares.ShareService;
 import io.mlog.services.topics.ConfigService;
-import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.KeptData;
 import io.mlog.services.topics.TopicService;
 import io.mlog.services.transactions.TransactionService;
 import java.util.function.Supplier;
@@ -41,4 +41,4 @@ public record Services(
         RestoreService restore,
         Supplier<ShareService> shares,
         Workers workers,
-        KeptFiles keptFiles) {}
+        KeptData keptData) {}

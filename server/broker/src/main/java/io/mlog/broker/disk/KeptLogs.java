@@ -8,11 +8,15 @@ import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.services.Feature;
 import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -30,6 +34,7 @@ public final class KeptLogs implements Feature {
     private final ExecutorService thread;
     private final DeletedLogs deleted;
     private final KeptSpace space;
+    private final HostedPartitions hosted;
 
     private interface Work<T> {
         T run(MetadataImage image) throws IOException;
@@ -38,6 +43,7 @@ public final class KeptLogs implements Feature {
     public KeptLogs(FeatureContext broker, Reconciler reconciler) {
         this.log = broker.log();
         this.reconciler = reconciler;
+        this.hosted = broker.hosted();
         this.thread = broker.workers().bounded("mlog-kept", 1, MAX_WAITING, OnFailure.LOG);
         this.deleted = new DeletedLogs(broker.directory(), broker.self().brokerId());
         this.space = KeptSpace.of(broker.directory(), log::image);
@@ -61,7 +67,24 @@ public final class KeptLogs implements Feature {
     }
 
     public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
-        return whenCurrent(image -> deleted.list(image, ids));
+        return whenCurrent(image -> {
+            space.dropIfShort(); // The list must not show files that are about to go.
+            return deleted.list(image, ids);
+        });
+    }
+
+    /** See {@link io.mlog.services.topics.KeptFiles#wouldDrop}. Blocks. */
+    Set<TopicId> wouldDrop(Set<TopicId> topics) throws IOException {
+        if (!space.isShort()) {
+            return Set.of();
+        }
+        Map<TopicId, Long> sizes = new HashMap<>();
+        for (Partition each : hosted.all()) {
+            if (topics.contains(each.topicId())) {
+                sizes.merge(each.topicId(), each.log().sizeBytes(), Long::sum);
+            }
+        }
+        return space.wouldDrop(sizes);
     }
 
     public CompletableFuture<List<KeptReplica>> verify(TopicId id) {

@@ -79,6 +79,28 @@ public final class RescuedFiles implements Feature, KeptFiles {
     }
 
     @Override
+    public CompletableFuture<List<KeptReplica>> listNamed(String topic) {
+        Set<TopicId> ids = new HashSet<>();
+        for (KeptTopic entry : metadata.get().kept().topics().values()) {
+            if (entry.name().equals(topic)) {
+                ids.add(entry.id());
+            }
+        }
+        return ids.isEmpty()
+                ? list(ids)
+                : list(ids)
+                        .thenCombine(
+                                setAside(Set.of()),
+                                (kept, aside) ->
+                                        Stream.concat(kept.stream(), aside.stream()).toList());
+    }
+
+    @Override
+    public CompletableFuture<Set<TopicId>> wouldDrop(Set<TopicId> topics) {
+        return on(shortReads, () -> deleted.wouldDrop(topics));
+    }
+
+    @Override
     public CompletableFuture<List<KeptReplica>> verify(TopicId id) {
         boolean isDeletion =
                 metadata.get().kept().topic(id).map(KeptTopic::cause).orElse(null)

@@ -7,9 +7,13 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +84,50 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
 
         assertThat(directory.kept().list()).isEmpty();
         assertThat(directory.diskSpace().reclaimableBytes()).isZero();
+    }
+
+    @Test
+    void filesStayIfDroppingThemCannotRestoreTheHeadroom() throws IOException {
+        KeptSpace space = KeptSpace.of(directory, metadata::image);
+        fill(1, 3);
+        long bytes = hosted(ORDERS).log().sizeBytes();
+        fillDiskTo(96);
+        assertThat(space.wouldDrop(Map.of(topic(1).topicId(), bytes))).isEmpty();
+        delete();
+
+        directory.diskSpace().measure();
+
+        assertThat(space.isShort()).isTrue();
+        assertThat(directory.kept().list()).containsExactly(topic(1));
+    }
+
+    @Test
+    void anOlderEntryStaysIfALargerOneMustGoAnyway() throws IOException {
+        KeptSpace space = KeptSpace.of(directory, metadata::image);
+        fill(1, 3);
+        delete();
+        fill(2, 300);
+        long bytes = hosted(ORDERS).log().sizeBytes();
+        fillDiskTo(96);
+        assertThat(space.wouldDrop(Map.of(topic(2).topicId(), bytes)))
+                .containsExactly(topic(2).topicId());
+        delete();
+
+        space.dropIfShort();
+
+        assertThat(directory.kept().list()).containsExactly(topic(1));
+    }
+
+    /** Another program takes most of a disk of 1 MB. */
+    private void fillDiskTo(int percent) throws IOException {
+        hosted(ORDERS).log().flush();
+        try (StoreFile other =
+                disk.open(directory.root().resolve("other"), FileStore.Open.CREATE)) {
+            other.write(ByteBuffer.allocate((int) (percent * 10_000L - disk.usedBytes())), 0);
+        }
+        disk.faults().capacityBytes(1_000_000);
+        time.pass(1000);
+        directory.diskSpace().measure();
     }
 
     @Test

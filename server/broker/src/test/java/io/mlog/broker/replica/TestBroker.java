@@ -55,7 +55,7 @@ import io.mlog.services.schemas.SchemaService;
 import io.mlog.services.security.SecurityService;
 import io.mlog.services.shares.ShareService;
 import io.mlog.services.topics.ConfigService;
-import io.mlog.services.topics.KeptFiles;
+import io.mlog.services.topics.KeptData;
 import io.mlog.services.transactions.TransactionService;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.RealFileStore;
@@ -240,7 +240,7 @@ final class TestBroker implements AutoCloseable {
                         Unused.service(RestoreService.class),
                         () -> Unused.service(ShareService.class),
                         Unused.workers(),
-                        Unused.service(KeptFiles.class));
+                        Unused.service(KeptData.class));
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),

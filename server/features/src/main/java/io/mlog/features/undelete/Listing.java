@@ -1,5 +1,6 @@
 package io.mlog.features.undelete;
 
+import io.mlog.core.kept.KeptHoldings;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -12,14 +13,16 @@ import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles.Total;
 import io.mlog.services.security.Caller;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Joins the metadata and the brokers' totals into one page of kept data. Each broker reports its
@@ -33,13 +36,10 @@ record Listing(MetadataImage image, long nowMs) {
 
     ListDeletedTopics.Response page(
             ListDeletedTopics.Request request,
-            Collection<SurveyKeptFiles.Response> surveys,
-            Collection<Integer> unreachable,
+            Map<Integer, SurveyKeptFiles.Response> surveys,
+            Set<Integer> unreachable,
             Caller caller) {
-        Map<TopicId, Total> totals = new HashMap<>();
-        for (SurveyKeptFiles.Response survey : surveys) {
-            survey.totals().forEach(each -> totals.merge(each.topicId(), each, Listing::sum));
-        }
+        Map<TopicId, Map<Integer, Total>> totals = byId(surveys);
         TreeSet<TopicId> ids = new TreeSet<>(ORDER);
         ids.addAll(totals.keySet());
         KeptImage kept = image.kept();
@@ -50,7 +50,7 @@ record Listing(MetadataImage image, long nowMs) {
         List<Entry> entries = new ArrayList<>();
         List<Discard> discards = new ArrayList<>();
         for (TopicId id : page) {
-            entry(id, Optional.ofNullable(totals.get(id)))
+            entry(id, totals.getOrDefault(id, Map.of()), unreachable, request.metadataOnly())
                     .filter(entry -> caller.sees(entry.topic()))
                     .ifPresent(entries::add);
             discard(image, id).filter(each -> caller.sees(each.topic())).ifPresent(discards::add);
@@ -63,6 +63,30 @@ record Listing(MetadataImage image, long nowMs) {
                 page.size() < ListDeletedTopics.MAX_ENTRIES
                         ? Optional.empty()
                         : Optional.of(page.getLast()));
+    }
+
+    /** The totals by ID, and then by broker. */
+    static Map<TopicId, Map<Integer, Total>> byId(Map<Integer, SurveyKeptFiles.Response> surveys) {
+        Map<TopicId, Map<Integer, Total>> totals = new HashMap<>();
+        surveys.forEach((broker, survey) -> {
+            for (Total each : survey.totals()) {
+                totals.computeIfAbsent(each.topicId(), _ -> new TreeMap<>()).put(broker, each);
+            }
+        });
+        return totals;
+    }
+
+    KeptHoldings holdings(KeptTopic kept, Map<Integer, Total> totals, Set<Integer> unreachable) {
+        Map<Integer, KeptHoldings.Report> reports = new HashMap<>();
+        totals.forEach((broker, total) ->
+                reports.put(
+                        broker,
+                        new KeptHoldings.Report(
+                                total.bytes(),
+                                total.incomplete().stream()
+                                        .map(SurveyKeptFiles.Incomplete::partition)
+                                        .collect(Collectors.toSet()))));
+        return KeptHoldings.of(image, kept, reports, unreachable);
     }
 
     /** The unfinished discard of an entry. */
@@ -87,13 +111,14 @@ record Listing(MetadataImage image, long nowMs) {
         return after.isEmpty() || ORDER.compare(id, after.get()) > 0;
     }
 
-    static Total sum(Total first, Total second) {
+    private static Total sum(Total first, Total second) {
         return new Total(
                 first.topicId(),
                 first.topic(),
                 first.setAside().or(second::setAside),
                 Math.max(first.partitions(), second.partitions()),
-                first.bytes() + second.bytes());
+                first.bytes() + second.bytes(),
+                List.of());
     }
 
     private static void add(
@@ -106,25 +131,42 @@ record Listing(MetadataImage image, long nowMs) {
         }
     }
 
-    private Optional<Entry> entry(TopicId id, Optional<Total> total) {
+    private Optional<Entry> entry(
+            TopicId id,
+            Map<Integer, Total> totals,
+            Set<Integer> unreachable,
+            boolean metadataOnly) {
         if (LocalFiles.isSetAside(image, id)) {
-            return total.flatMap(files -> files.setAside().map(cause -> setAside(files, cause)));
+            return totals.values().stream()
+                    .reduce(Listing::sum)
+                    .flatMap(files -> files.setAside().map(cause -> setAside(files, cause)));
         }
-        return image.kept().topic(id).map(kept -> kept(kept, total.map(Total::bytes).orElse(0L)));
+        return image.kept()
+                .topic(id)
+                .map(kept ->
+                        kept(
+                                kept,
+                                metadataOnly
+                                        ? Optional.empty()
+                                        : Optional.of(holdings(kept, totals, unreachable))));
     }
 
-    private Entry kept(KeptTopic kept, long localBytes) {
+    private Entry kept(KeptTopic kept, Optional<KeptHoldings> files) {
         return new Entry(
                 kept.name(),
                 kept.id(),
                 causeOf(kept),
                 Optional.of(kept.source()).filter(source -> !source.equals(kept.id())),
                 kept.partitions().size(),
-                localBytes,
+                files.map(KeptHoldings::localBytes).orElse(0L),
                 kept.remote().values().stream().mapToLong(RemoteLog::bytes).sum(),
                 kept.index(),
                 OptionalLong.of(kept.untilMs(0, nowMs)),
-                OptionalLong.of(kept.untilMs(KeptImage.windowMs(image), nowMs)));
+                OptionalLong.of(kept.untilMs(KeptImage.windowMs(image), nowMs)),
+                files.map(KeptHoldings::incomplete).orElse(0),
+                files.map(KeptHoldings::unknown).orElse(0),
+                files.filter(KeptHoldings::isLost).isPresent(),
+                files.map(KeptHoldings::problem).orElse(""));
     }
 
     private static Entry setAside(Total files, String cause) {
@@ -138,6 +180,10 @@ record Listing(MetadataImage image, long nowMs) {
                 0,
                 0,
                 OptionalLong.empty(),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                0,
+                0,
+                false,
+                "");
     }
 }

@@ -4,6 +4,7 @@ import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.protocol.Bytes;
@@ -15,6 +16,7 @@ import io.mlog.protocol.SurveyKeptFiles;
 import io.mlog.protocol.SurveyKeptFiles.Total;
 import io.mlog.services.topics.KeptFiles;
 import io.mlog.services.topics.TopicService;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,17 +26,22 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /** This broker's responses about its own kept files. Any thread; does not block. */
-record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
+record LocalFiles(int self, KeptFiles files, TopicService topics, Executor worker) {
     private static final long METADATA_WAIT_MS = 4000;
 
     CompletableFuture<SurveyKeptFiles.Response> survey(SurveyKeptFiles.Request request) {
-        Set<TopicId> ids = request.topicId().map(Set::of).orElse(Set.of());
+
         return topics.actedOn(request.index(), METADATA_WAIT_MS)
-                .thenCompose(_ ->
-                        request.verify() && request.topicId().isPresent()
-                                ? files.verify(request.topicId().get())
-                                : files.list(ids))
+                .thenCompose(_ -> logs(request))
                 .thenApplyAsync(found -> response(request, found), worker);
+    }
+
+    private CompletableFuture<List<KeptReplica>> logs(SurveyKeptFiles.Request request) {
+        if (request.topicId().isPresent()) {
+            TopicId id = request.topicId().get();
+            return request.verify() ? files.verify(id) : files.list(Set.of(id));
+        }
+        return request.topic().map(files::listNamed).orElseGet(() -> files.list(Set.of()));
     }
 
     CompletableFuture<ReadKeptFiles.Response> read(ReadKeptFiles.Request request) {
@@ -115,14 +122,17 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
                 found.stream()
                         .filter(log -> request.topic().map(nameOf(image, log)::equals).orElse(true))
                         .toList();
-        TreeMap<TopicId, Total> totals = new TreeMap<>(Listing.ORDER);
+        TreeMap<TopicId, List<KeptReplica>> byId = new TreeMap<>(Listing.ORDER);
         for (KeptReplica log : named) {
             if (Listing.isAfter(log.id(), request.after())) {
-                totals.merge(log.id(), total(image, log), Listing::sum);
+                byId.computeIfAbsent(log.id(), _ -> new ArrayList<>()).add(log);
             }
         }
         return new SurveyKeptFiles.Response(
-                totals.values().stream().limit(ListDeletedTopics.MAX_ENTRIES).toList(),
+                byId.values().stream()
+                        .limit(ListDeletedTopics.MAX_ENTRIES)
+                        .map(logs -> total(image, logs))
+                        .toList(),
                 request.topicId().isEmpty()
                         ? List.of()
                         : named.stream().map(LocalFiles::log).toList());
@@ -133,7 +143,8 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
         return image.kept().topic(log.id()).map(KeptTopic::name).orElse(log.topic());
     }
 
-    private static Total total(MetadataImage image, KeptReplica log) {
+    private Total total(MetadataImage image, List<KeptReplica> logs) {
+        KeptReplica log = logs.getFirst();
         String cause =
                 log.kind() == KeptReplica.Kind.TRUNCATED
                         ? ListDeletedTopics.TRUNCATION
@@ -142,8 +153,28 @@ record LocalFiles(KeptFiles files, TopicService topics, Executor worker) {
                 log.id(),
                 nameOf(image, log),
                 isSetAside(image, log.id()) ? Optional.of(cause) : Optional.empty(),
-                log.partition() + 1,
-                log.bytes());
+                logs.stream().mapToInt(KeptReplica::partition).max().orElseThrow() + 1,
+                logs.stream().mapToLong(KeptReplica::bytes).sum(),
+                image.kept()
+                        .topic(log.id())
+                        .filter(entry -> entry.cause() instanceof KeptTopic.Deletion)
+                        .map(entry -> incomplete(entry, logs))
+                        .orElse(List.of()));
+    }
+
+    private List<SurveyKeptFiles.Incomplete> incomplete(KeptTopic entry, List<KeptReplica> logs) {
+        Set<Integer> complete =
+                logs.stream()
+                        .filter(log ->
+                                log.holes().isEmpty() && log.endOffset() >= log.committedOffset())
+                        .map(KeptReplica::partition)
+                        .collect(Collectors.toSet());
+        return entry.partitions().stream()
+                .filter(last -> last.lastSet().contains(self))
+                .map(PartitionImage::partition)
+                .filter(partition -> !complete.contains(partition))
+                .map(SurveyKeptFiles.Incomplete::new)
+                .toList();
     }
 
     private static SurveyKeptFiles.Log log(KeptReplica log) {

@@ -1,6 +1,7 @@
 package io.mlog.features.undelete;
 
 import io.mlog.config.SchemaSettings;
+import io.mlog.core.kept.KeptHoldings;
 import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -24,6 +25,7 @@ import io.mlog.rpc.UndeleteService;
 import io.mlog.services.Feature;
 import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.services.security.Caller;
+import io.mlog.services.topics.KeptData;
 import io.mlog.services.topics.KeptFiles;
 import io.mlog.services.topics.TopicService;
 import java.util.HashSet;
@@ -45,7 +47,7 @@ import java.util.function.LongSupplier;
  * of their responses. Requests from other brokers use other threads, so two brokers never wait for
  * each other.
  */
-public final class Undeletions implements Feature, UndeleteService {
+public final class Undeletions implements Feature, UndeleteService, KeptData {
     private static final int THREADS = 2;
     private static final int MAX_WAITING = 32;
 
@@ -63,7 +65,8 @@ public final class Undeletions implements Feature, UndeleteService {
                 broker.clientTopics(),
                 new Brokers(
                         broker.self().brokerId(),
-                        new LocalFiles(files, broker.topics(), broker.scans()),
+                        new LocalFiles(
+                                broker.self().brokerId(), files, broker.topics(), broker.scans()),
                         broker.client()),
                 broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC),
                 broker.clock()::millis,
@@ -91,7 +94,7 @@ public final class Undeletions implements Feature, UndeleteService {
         if (request.metadataOnly()) {
             return withCurrentImage(
                     brokers.local().worker(),
-                    image -> listing(image).page(request, List.of(), List.of(), caller));
+                    image -> listing(image).page(request, Map.of(), Set.of(), caller));
         }
         return withCurrentImage(
                 blocking,
@@ -107,11 +110,7 @@ public final class Undeletions implements Feature, UndeleteService {
                                             request.after(),
                                             false));
                     return listing(image)
-                            .page(
-                                    request,
-                                    surveys.received().values(),
-                                    surveys.failures().keySet(),
-                                    caller);
+                            .page(request, surveys.received(), surveys.failures().keySet(), caller);
                 });
     }
 
@@ -165,6 +164,46 @@ public final class Undeletions implements Feature, UndeleteService {
     @Override
     public CompletableFuture<ChangeKeptFiles.Response> change(ChangeKeptFiles.Request request) {
         return brokers.local().change(request);
+    }
+
+    @Override
+    public KeptFiles local() {
+        return brokers.local().files();
+    }
+
+    @Override
+    public CompletableFuture<KeptHoldings> survey(KeptTopic entry) {
+        return withCurrentImage(
+                blocking,
+                image -> {
+                    Brokers.Responses<SurveyKeptFiles.Response> surveys =
+                            brokers.survey(
+                                    image,
+                                    Brokers.all(image),
+                                    new SurveyKeptFiles.Request(
+                                            image.appliedIndex(),
+                                            Optional.of(entry.id()),
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            false));
+                    // After an undeletion, the brokers no longer report the files.
+                    if (log.image()
+                            .kept()
+                            .topic(entry.id())
+                            .filter(now -> now.index() == entry.index())
+                            .isEmpty()) {
+                        throw new MlogException(
+                                ErrorCode.UNKNOWN_TOPIC_ID,
+                                "the entry with ID %s has changed during the survey"
+                                        .formatted(entry.id()));
+                    }
+                    return listing(image)
+                            .holdings(
+                                    entry,
+                                    Listing.byId(surveys.received())
+                                            .getOrDefault(entry.id(), Map.of()),
+                                    surveys.failures().keySet());
+                });
     }
 
     private void discardKept(

@@ -144,6 +144,16 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                     }
 
                     @Override
+                    public CompletableFuture<List<KeptReplica>> listNamed(String topic) {
+                        return list(Set.of());
+                    }
+
+                    @Override
+                    public CompletableFuture<Set<TopicId>> wouldDrop(Set<TopicId> topics) {
+                        throw new UnsupportedOperationException();
+                    }
+
+                    @Override
                     public CompletableFuture<Void> copy(TopicId id, List<ReturnPlan.Copy> copies) {
                         if (failingToCopy) {
                             return failed(ErrorCode.STORAGE_ERROR, "the source has stopped");
@@ -173,7 +183,7 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                         return CompletableFuture.completedFuture(null);
                     }
                 };
-        return new LocalFiles(own, topics, Runnable::run);
+        return new LocalFiles(broker, own, topics, Runnable::run);
     }
 
     private static <T> CompletableFuture<T> failed(ErrorCode code, String message) {

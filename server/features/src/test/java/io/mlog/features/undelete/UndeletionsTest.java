@@ -11,6 +11,7 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.ErrorCode;
@@ -48,6 +49,30 @@ class UndeletionsTest {
                 .containsExactlyInAnyOrder(
                         tuple("orders", "deletion", 200L, OptionalLong.of(untilMs)),
                         tuple("cut", "truncation", 100L, OptionalLong.empty()));
+    }
+
+    @Test
+    void theListSaysWhichFilesAreMissingOrUnknown() {
+        TopicId id = cluster.deleted("orders", 1, 2);
+        assertThat(list(Optional.empty()).entries().getFirst().problem()).isEmpty();
+
+        cluster.files.removeIf(log -> log.brokerId() == 1);
+        assertThat(list(Optional.empty()).entries().getFirst().problem())
+                .contains("on node-1.", "Other brokers have all records");
+
+        cluster.silent.add(2);
+        Entry unknown = list(Optional.empty()).entries().getFirst();
+        assertThat(unknown.lost()).isFalse();
+        assertThat(unknown.unknownPartitions()).isOne();
+        assertThat(unknown.problem()).contains("unknown, because node-2 did not respond");
+
+        cluster.silent.clear();
+        cluster.files.clear();
+        Entry lost = list(Optional.empty()).entries().getFirst();
+        assertThat(lost.lost()).isTrue();
+        assertThat(lost.problem()).contains("node-1, node-2", "No record can be brought back");
+        KeptTopic entry = cluster.image().kept().topic(id).orElseThrow();
+        assertThat(cluster.service.survey(entry).join().problem()).isEqualTo(lost.problem());
     }
 
     @Test

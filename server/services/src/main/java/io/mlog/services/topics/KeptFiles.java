@@ -27,6 +27,12 @@ public interface KeptFiles {
      */
     CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids);
 
+    /** The logs of the entries with this former name, and the sizes of all that were set aside. */
+    CompletableFuture<List<KeptReplica>> listNamed(String topic);
+
+    /** The live topics among these whose files this broker would drop if they were deleted now. */
+    CompletableFuture<Set<TopicId>> wouldDrop(Set<TopicId> topics);
+
     /** The logs with this ID. For a deleted topic, it also looks for corrupt batches. */
     CompletableFuture<List<KeptReplica>> verify(TopicId id);
 

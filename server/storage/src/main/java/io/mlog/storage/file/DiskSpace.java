@@ -4,7 +4,6 @@ import io.mlog.model.InternalTopics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ public final class DiskSpace {
     private final DiskShare ownTopics;
     private final AtomicLong left = new AtomicLong();
     private volatile Capacity capacity = new Capacity(0, 0, 0);
-    private volatile @Nullable LongPredicate reclaimer;
+    private volatile @Nullable Reclaimer reclaimer;
     private volatile long reclaimableBytes;
 
     /**
@@ -43,6 +42,15 @@ public final class DiskSpace {
      * measurement.
      */
     public record Capacity(long totalBytes, long usableBytes, long usedBytes) {}
+
+    /** Deletes kept data. An append may call it with the partition's lock held. */
+    public interface Reclaimer {
+        /** The bytes that {@link #drop} can free. */
+        long droppableBytes();
+
+        /** Returns whether it has deleted anything. */
+        boolean drop(long wantedBytes);
+    }
 
     public DiskSpace(FileStore store, Path root, long marginBytes) throws IOException {
         this.store = store;
@@ -67,13 +75,8 @@ public final class DiskSpace {
         return capacity;
     }
 
-    /**
-     * Sets what frees space before a write is rejected.
-     *
-     * @param next takes the wanted bytes, and returns whether it has deleted anything. An append
-     *     may call it with the partition's lock held.
-     */
-    public void reclaimBy(LongPredicate next) {
+    /** Sets what frees space before a write is rejected. */
+    public void reclaimBy(Reclaimer next) {
         reclaimer = next;
     }
 
@@ -98,18 +101,37 @@ public final class DiskSpace {
 
     /** Whether something was deleted for a write that has found the disk full. */
     public boolean reclaim(long bytes) {
-        return free(marginBytes + bytes);
+        Reclaimer present = reclaimer;
+        return present != null && present.drop(marginBytes + bytes);
     }
 
     /** One thread at a time, so that the same shortage is not relieved twice. */
-    private synchronized long makeRoom(long neededBytes) throws IOException {
-        long usable = usableBytes();
-        return usable <= neededBytes && free(neededBytes - usable + 1) ? usableBytes() : usable;
+    private synchronized long makeRoom(Reclaimer kept, long wantedBytes) throws IOException {
+        long shortage = shortageBytes(kept.droppableBytes(), wantedBytes);
+        if (shortage > 0) {
+            kept.drop(shortage);
+        }
+        return usableBytes();
     }
 
-    private boolean free(long bytes) {
-        LongPredicate present = reclaimer;
-        return present != null && present.test(bytes);
+    /**
+     * The bytes to drop so that the headroom is free again, or else so that records or at least the
+     * internal topics can be written. It is 0 if {@code droppableBytes} achieve none of these.
+     */
+    public long shortageBytes(long droppableBytes, long wantedBytes) throws IOException {
+        long usable = usableBytes();
+        long[] goals = {
+            marginBytes + headroomBytes(store.totalBytes(root)),
+            marginBytes,
+            Math.min(marginBytes, METADATA_BYTES + COMPACTION_BYTES)
+        };
+        for (long goal : goals) {
+            long shortage = goal + wantedBytes - usable + 1;
+            if (shortage <= droppableBytes) {
+                return Math.max(0, shortage);
+            }
+        }
+        return 0;
     }
 
     /** Measures the disk, after an attempt to make room for {@code wantedBytes} of records. */
@@ -118,8 +140,9 @@ public final class DiskSpace {
         long usable = usableBytes();
         // With headroom, space is freed in the background before an append has to wait for that.
         long headroom = headroomBytes(total);
-        if (reclaims() && usable <= marginBytes + headroom + wantedBytes) {
-            usable = makeRoom(marginBytes + headroom + wantedBytes);
+        Reclaimer kept = reclaimer;
+        if (kept != null && usable <= marginBytes + headroom + wantedBytes) {
+            usable = makeRoom(kept, wantedBytes);
         }
         capacity = new Capacity(total, usable, store.usedBytes(root));
         left.set(usable);

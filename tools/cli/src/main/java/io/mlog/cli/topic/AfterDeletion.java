@@ -15,7 +15,7 @@ record AfterDeletion(DeletedTopics deleted, String name) {
     Optional<String> undoHint() {
         ListDeletedTopics.Response listed;
         try {
-            listed = deleted.listFromMetadata(Optional.of(name));
+            listed = deleted.list(Optional.of(name));
         } catch (MlogException unknown) {
             // The deletion has succeeded, so the command must not fail.
             return Optional.empty();
@@ -25,9 +25,13 @@ record AfterDeletion(DeletedTopics deleted, String name) {
             return Optional.empty();
         }
         Entry latest = deletions.getLast();
+        if (latest.lost()) {
+            return Optional.of(latest.problem());
+        }
         return Optional.of(
-                "To undo this until %s, run: mlog topic undelete %s%s"
+                "%sTo undo this until %s, run: mlog topic undelete %s%s"
                         .formatted(
+                                latest.problem().isEmpty() ? "" : latest.problem() + " ",
                                 DeletedText.time(latest.untilMs()).orElseThrow(),
                                 name,
                                 listed.entries().size() > 1 ? " --id " + latest.topicId() : ""));

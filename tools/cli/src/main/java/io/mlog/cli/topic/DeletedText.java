@@ -31,6 +31,15 @@ final class DeletedText {
                     .append(" can be undeleted")
                     .append(listed.windowMs() == 0 ? ", and undelete-window-ms is 0\n" : "\n");
         }
+        for (Entry each : listed.entries()) {
+            if (!each.problem().isEmpty()) {
+                text.append(
+                        Printable.of(
+                                "%s (ID %s): %s"
+                                        .formatted(each.topic(), each.topicId(), each.problem())));
+                text.append('\n');
+            }
+        }
         for (Discard each : listed.discards()) {
             text.append(
                     Printable.of(
@@ -59,7 +68,7 @@ final class DeletedText {
                     complete ? ByteSize.of(each.localBytes()) : atLeast(each.localBytes()),
                     ByteSize.of(each.remoteBytes()),
                     time(each.sinceMs()).orElse("-"),
-                    time(each.untilMs()).orElse("never expires"));
+                    each.lost() ? "files dropped" : time(each.untilMs()).orElse("never expires"));
         }
         return table.text();
     }
@@ -81,6 +90,10 @@ final class DeletedText {
         object.put("sinceMs", entry.sinceMs());
         object.put("untilMs", entry.untilMs());
         object.put("unreachable", unreachable);
+        object.put("incompletePartitions", entry.incompletePartitions());
+        object.put("unknownPartitions", entry.unknownPartitions());
+        object.put("lost", entry.lost());
+        object.put("problem", entry.problem());
         return object;
     }
 

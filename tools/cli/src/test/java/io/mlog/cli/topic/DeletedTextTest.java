@@ -41,7 +41,35 @@ class DeletedTextTest {
                         line -> assertThat(line).contains("\"pendingStore\":true"));
     }
 
+    @Test
+    void aTopicWithoutFilesHasNoExpiry() {
+        OptionalLong time = OptionalLong.of(0);
+        Entry lost =
+                new Entry(
+                        "t",
+                        ID,
+                        "deletion",
+                        Optional.empty(),
+                        3,
+                        0,
+                        0,
+                        0,
+                        time,
+                        time,
+                        3,
+                        0,
+                        true,
+                        "Gone.");
+        var listed =
+                new ListDeletedTopics.Response(
+                        1000, List.of(lost), List.of(), List.of(), Optional.empty());
+
+        assertThat(DeletedText.listing(listed))
+                .endsWith("files dropped\nt (ID " + ID + "): Gone.\n");
+    }
+
     private static Entry entry(String cause, long bytes, OptionalLong timeMs) {
-        return new Entry("t", ID, cause, Optional.empty(), 3, bytes, 0, 0, timeMs, timeMs);
+        return new Entry(
+                "t", ID, cause, Optional.empty(), 3, bytes, 0, 0, timeMs, timeMs, 0, 0, false, "");
     }
 }

@@ -60,13 +60,19 @@ function Discard({ entry, onClose }) {
     <//>`;
 }
 
+function keptUntil(entry) {
+  if (entry.lost) return 'files dropped';
+  return isSetAside(entry) ? 'no expiry' : second(entry.untilMs);
+}
+
 const columns = entries => [
   ['Topic', entry => entry.topic, 'name', 'topic'],
   ['Cause', entry => CAUSES[entry.cause]?.[0] ?? entry.cause, 'word', 'cause'],
   ['Size on all brokers', entry => bytes(entry.localBytes), 'number wide', 'localBytes'],
   ...(entries.some(entry => entry.remoteBytes) ? [['Remote size', entry => bytes(entry.remoteBytes), 'number wide', 'remoteBytes']] : []),
   ['Since', entry => (entry.sinceMs === null ? '–' : second(entry.sinceMs)), 'wide word', 'sinceMs'],
-  ['Kept until', entry => (isSetAside(entry) ? 'no expiry' : second(entry.untilMs)), 'word', 'untilMs'],
+  ['Kept until', keptUntil, 'word', 'untilMs'],
+  ...(entries.some(entry => entry.problem) ? [['Missing or unknown', entry => entry.problem]] : []),
   ['Actions', entry => html`
     <${Action} label="Restore…" name="Restore ${entry.topic}" dialog=${Restore} entry=${entry} />
     <${Action} label="Discard…" name="Discard ${entry.topic}" dialog=${Discard} entry=${entry} />`, 'actions'],
