@@ -392,8 +392,8 @@ final class BrokerStart {
     private void beforeRequests(Features features, FeatureContext broker) {
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         features.add(new LazyRegistry(broker, groups.service()));
-        features.add(new KeptUpkeep(broker));
-        features.add(new Undeletions(broker, features.service(KeptFiles.class)));
+        var undeletions = features.add(new Undeletions(broker, features.service(KeptFiles.class)));
+        features.add(new KeptUpkeep(broker, undeletions));
         features.add(new MisspelledPrincipals(given.security()));
         features.add(new ProviderFindings(given.security()));
         features.add(new ClientFindings(given.security().clients()));

@@ -11,6 +11,7 @@ import io.mlog.storage.file.DiskSpace;
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class KeptSpace implements DiskSpace.Reclaimer {
     /** Every rejected append needs the droppable bytes, and counting them lists the directory. */
     private static final long RECOUNT_MS = 1000;
 
+    /** The blocks of the small files in a directory without records. */
+    private static final long EMPTY_LOG_BYTES = 8192;
+
     private final FileStore files;
     private final DiskSpace disk;
     private final KeptDirectories kept;
@@ -55,7 +59,7 @@ final class KeptSpace implements DiskSpace.Reclaimer {
             TopicId id, String name, List<TopicIdPartition> directories, long recordBytes) {
         /** The space that dropping the entry frees. */
         long bytes() {
-            return recordBytes;
+            return recordBytes > 0 ? recordBytes : directories.size() * EMPTY_LOG_BYTES;
         }
     }
 
@@ -171,7 +175,9 @@ final class KeptSpace implements DiskSpace.Reclaimer {
         return entries.stream().mapToLong(Entry::bytes).sum();
     }
 
-    /** The entries with files on this broker, oldest first. Needs the kept directories' monitor. */
+    /**
+     * This broker's entries: the empty ones, then the oldest. Needs the kept directories' monitor.
+     */
     private List<Entry> droppable() throws IOException {
         KeptImage image = metadata.get().kept();
         deletedSizes.keySet().retainAll(image.topics().keySet());
@@ -193,6 +199,7 @@ final class KeptSpace implements DiskSpace.Reclaimer {
                                 sizeBytes(entry, directories)));
             }
         }
+        entries.sort(Comparator.comparing(entry -> entry.recordBytes > 0));
         return entries;
     }
 

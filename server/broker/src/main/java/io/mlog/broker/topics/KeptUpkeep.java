@@ -12,6 +12,7 @@ import io.mlog.model.Plural;
 import io.mlog.services.Feature;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.RegisteredBudgets;
+import io.mlog.services.topics.KeptData;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs {@link KeptExpiry} on the controller while the metadata keeps anything. The entries use a
  * part of the memory for partitions that live topics leave free, so they never cause a rejection.
- * One round runs at a time, on the broker's timer.
+ * One round runs at a time. It begins on the broker's timer, and does not block.
  */
 public final class KeptUpkeep implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(KeptUpkeep.class);
@@ -32,11 +33,13 @@ public final class KeptUpkeep implements Feature {
     private final FeatureContext broker;
     private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
     private final KeptAges ages = new KeptAges();
+    private final KeptContents contents;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
 
-    public KeptUpkeep(FeatureContext broker) {
+    public KeptUpkeep(FeatureContext broker, KeptData kept) {
         this.broker = broker;
+        this.contents = new KeptContents(kept::survey);
     }
 
     @Override
@@ -53,6 +56,16 @@ public final class KeptUpkeep implements Feature {
             return;
         }
         MetadataImage image = broker.log().image();
+        long roomBytes = roomBytes(image);
+        // The next round repeats what has failed. Without a survey, no entry is discarded early.
+        var _ =
+                contents.findEmpty(image.kept(), roomBytes, broker.timer().nowMs())
+                        .thenCompose(
+                                surveyed -> expire(image, surveyed ? roomBytes : Long.MAX_VALUE))
+                        .whenComplete((_, _) -> next());
+    }
+
+    private CompletableFuture<Void> expire(MetadataImage image, long roomBytes) {
         long nowMs = broker.clock().millis();
         long uptimeMs = broker.timer().nowMs();
         ages.note(image.kept().topics().values(), uptimeMs);
@@ -62,8 +75,9 @@ public final class KeptUpkeep implements Feature {
                         broker.clock().stampMs(nowMs),
                         broker.clock().limit(nowMs),
                         kept -> ages.minAgeMs(kept, uptimeMs),
-                        roomBytes(image),
-                        MetadataFootprint::keptBytes);
+                        roomBytes,
+                        MetadataFootprint::keptBytes,
+                        contents::of);
         if (!round.expired().isEmpty()) {
             LOG.info("undelete-window-ms has passed, so discarding {}", named(round.expired()));
         }
@@ -72,14 +86,11 @@ public final class KeptUpkeep implements Feature {
                     "the memory for deleted topics is full, so discarding early {}",
                     named(round.displaced()));
         }
-        // The next round repeats what has failed.
-        var _ =
-                CompletableFuture.allOf(
-                                round.steps().stream()
-                                        .map(MetadataCommand.ChangeKept::new)
-                                        .map(broker.log()::submit)
-                                        .toArray(CompletableFuture<?>[]::new))
-                        .whenComplete((_, _) -> next());
+        return CompletableFuture.allOf(
+                round.steps().stream()
+                        .map(MetadataCommand.ChangeKept::new)
+                        .map(broker.log()::submit)
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     private void next() {

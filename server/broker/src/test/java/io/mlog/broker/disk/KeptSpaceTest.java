@@ -7,6 +7,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.KeptLog;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.file.StoreFile;
@@ -114,6 +115,19 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
         delete();
 
         space.dropIfShort();
+
+        assertThat(directory.kept().list()).containsExactly(topic(1));
+    }
+
+    @Test
+    void emptyTopicsAreDroppedBeforeAnOlderOneWithRecords() throws IOException {
+        KeptSpace space = KeptSpace.of(directory, metadata::image);
+        fill(1, 100);
+        delete();
+        fill(2, 0);
+        delete();
+
+        assertThat(space.drop(1)).isTrue();
 
         assertThat(directory.kept().list()).containsExactly(topic(1));
     }

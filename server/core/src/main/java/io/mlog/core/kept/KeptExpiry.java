@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
  * What the controller does about kept topics in one round.
  *
  * @param expired the entries whose period has ended
- * @param displaced the oldest of the other entries, for which there is no memory
+ * @param displaced the other entries for which there is no memory: empty ones, then the oldest
  * @param steps the commands for both, and for the entries that are still undated
  */
 public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, List<KeptStep> steps) {
@@ -25,6 +26,13 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
      * sets its files aside when it returns.
      */
     static final int MAX_DISCARDS = 20_000;
+
+    /** Whether an entry has records. Only a survey of the brokers shows that. */
+    public enum Contents {
+        EMPTY,
+        RECORDS,
+        UNKNOWN
+    }
 
     /**
      * The round for this image.
@@ -40,7 +48,8 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
             long limitMs,
             ToLongFunction<KeptTopic> minAgeMs,
             long roomBytes,
-            ToLongFunction<KeptTopic> heapBytes) {
+            ToLongFunction<KeptTopic> heapBytes,
+            Function<KeptTopic, Contents> contents) {
         long windowMs = KeptImage.windowMs(image);
         List<KeptTopic> expired = new ArrayList<>();
         List<KeptTopic> others = new ArrayList<>();
@@ -51,12 +60,7 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
                                     >= windowMs;
             (over || windowMs == 0 ? expired : others).add(kept);
         }
-        long bytes = others.stream().mapToLong(heapBytes).sum();
-        int count = 0;
-        while (count < others.size() && bytes > roomBytes) {
-            bytes -= heapBytes.applyAsLong(others.get(count++));
-        }
-        List<KeptTopic> displaced = others.subList(0, count);
+        List<KeptTopic> displaced = displaced(others, roomBytes, heapBytes, contents);
         List<TopicId> ids = new ArrayList<>();
         expired.forEach(kept -> ids.add(kept.id()));
         displaced.forEach(kept -> ids.add(kept.id()));
@@ -65,11 +69,44 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
             int to = Math.min(ids.size(), from + MetadataLimits.CHANGES_AT_ONCE);
             steps.add(new KeptStep.Discard(ids.subList(from, to), false, image.appliedIndex()));
         }
-        if (others.stream().skip(count).anyMatch(kept -> kept.sinceMs() == KeptTopic.UNDATED)) {
+        if (others.stream().anyMatch(kept -> kept.sinceMs() == KeptTopic.UNDATED)) {
             steps.add(new KeptStep.Date(image.appliedIndex(), nowMs));
         }
         steps.addAll(abandoned(image));
         return new KeptExpiry(expired, displaced, steps);
+    }
+
+    /**
+     * An entry with unknown contents may be empty, so records make room for it only beyond twice
+     * the limit.
+     */
+    private static List<KeptTopic> displaced(
+            List<KeptTopic> oldestFirst,
+            long roomBytes,
+            ToLongFunction<KeptTopic> heapBytes,
+            Function<KeptTopic, Contents> contents) {
+        long bytes = oldestFirst.stream().mapToLong(heapBytes).sum();
+        List<KeptTopic> displaced = new ArrayList<>();
+        List<KeptTopic> rest = new ArrayList<>();
+        long unknownBytes = 0;
+        for (KeptTopic kept : oldestFirst) {
+            Contents known = contents.apply(kept);
+            if (known == Contents.EMPTY && bytes > roomBytes) {
+                displaced.add(kept);
+                bytes -= heapBytes.applyAsLong(kept);
+            } else {
+                rest.add(kept);
+                unknownBytes += known == Contents.UNKNOWN ? heapBytes.applyAsLong(kept) : 0;
+            }
+        }
+        long toleratedBytes = Math.min(unknownBytes, roomBytes);
+        for (KeptTopic kept : rest) {
+            if (bytes - toleratedBytes > roomBytes) {
+                displaced.add(kept);
+                bytes -= heapBytes.applyAsLong(kept);
+            }
+        }
+        return displaced;
     }
 
     /** A user's erasure is abandoned last. */

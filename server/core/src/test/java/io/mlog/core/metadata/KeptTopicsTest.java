@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.kept.KeptAges;
 import io.mlog.core.kept.KeptExpiry;
+import io.mlog.core.kept.KeptExpiry.Contents;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.KeptStep;
@@ -300,7 +301,13 @@ class KeptTopicsTest {
 
     private List<KeptTopic> expiredAtUptime(KeptAges ages, long uptimeMs) {
         return KeptExpiry.of(
-                        cluster.image(), 0, 0, kept -> ages.minAgeMs(kept, uptimeMs), 100, _ -> 1)
+                        cluster.image(),
+                        0,
+                        0,
+                        kept -> ages.minAgeMs(kept, uptimeMs),
+                        100,
+                        _ -> 1,
+                        _ -> Contents.RECORDS)
                 .expired();
     }
 
@@ -327,6 +334,30 @@ class KeptTopicsTest {
         run(round(1000, 1000, 2));
 
         assertThat(kept().oldestFirst()).extracting(KeptTopic::name).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EMPTY,3,a", "EMPTY,1,a b c", "RECORDS,3,t", "UNKNOWN,2,''", "UNKNOWN,1,t a"})
+    void recordsMakeRoomOnlyAfterTheEntriesThatAreOrMayBeEmpty(
+            Contents newer, int room, String displaced) {
+        delete("t");
+        for (String name : List.of("a", "b", "c")) {
+            cluster.done(cluster.topic(name, 1, 1));
+            delete(name);
+        }
+
+        KeptExpiry round =
+                KeptExpiry.of(
+                        cluster.image(),
+                        1,
+                        1,
+                        _ -> 0,
+                        room,
+                        _ -> 1,
+                        kept -> kept.id().equals(id) ? Contents.RECORDS : newer);
+
+        assertThat(String.join(" ", round.displaced().stream().map(KeptTopic::name).toList()))
+                .isEqualTo(displaced);
     }
 
     @Test
@@ -369,7 +400,8 @@ class KeptTopicsTest {
     }
 
     private KeptExpiry round(long nowMs, long limitMs, int entries) {
-        return KeptExpiry.of(cluster.image(), nowMs, limitMs, _ -> 0, entries, _ -> 1);
+        return KeptExpiry.of(
+                cluster.image(), nowMs, limitMs, _ -> 0, entries, _ -> 1, _ -> Contents.RECORDS);
     }
 
     private void run(KeptExpiry round) {
