@@ -59,6 +59,7 @@ public enum FindingCause {
     SCHEMAS_TOPIC_UNUSABLE,
     AMBIGUOUS_SUBJECT,
     DATA_KEPT,
+    RETENTION_GRACE,
 
     // Consumer groups
     BEHIND,

@@ -59,6 +59,7 @@ public final class UndeleteTopic {
      * @param warnings the committed records that do not come back or may not, and other risks, as
      *     sentences
      * @param waitingFor what the partitions without a leader wait for, as sentences
+     * @param notes for how long retention spares the records, as sentences
      */
     public record Response(
             String topic,
@@ -67,11 +68,31 @@ public final class UndeleteTopic {
             int partitions,
             boolean done,
             @OmitDefault List<String> warnings,
-            @OmitDefault List<String> waitingFor)
+            @OmitDefault List<String> waitingFor,
+            @OmitDefault List<String> notes)
             implements RpcResponse {
         public Response {
             warnings = List.copyOf(warnings);
             waitingFor = List.copyOf(waitingFor);
+            notes = List.copyOf(notes);
+        }
+
+        /** A response without notes. */
+        public Response(
+                String topic,
+                TopicId topicId,
+                String newName,
+                int partitions,
+                boolean done,
+                List<String> warnings,
+                List<String> waitingFor) {
+            this(topic, topicId, newName, partitions, done, warnings, waitingFor, List.of());
+        }
+
+        /** The same response with other notes. */
+        public Response withNotes(List<String> others) {
+            return new Response(
+                    topic, topicId, newName, partitions, done, warnings, waitingFor, others);
         }
     }
 }

@@ -5,6 +5,8 @@ import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.RetentionPolicy;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ByteSize;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
@@ -13,6 +15,7 @@ import io.mlog.model.TopicId;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.cluster.FindingReport.Level;
 import io.mlog.services.security.Caller;
+import io.mlog.services.text.GraceText;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,7 +28,7 @@ import java.util.stream.Collectors;
 
 /**
  * Advice about deletions that can still be undone, limited to the topics that the caller may
- * describe. Clients show one finding for each subject, so the cluster gets at most three of them,
+ * describe. Clients show one finding for each subject, so the cluster gets at most four of them,
  * however many entries and brokers it has.
  */
 final class KeptFindings {
@@ -34,6 +37,8 @@ final class KeptFindings {
             " What the brokers still have is unknown, because they did not respond in time.";
 
     private final List<KeptTopic> newestFirst;
+    private final MetadataImage image;
+
     private final long windowMs;
     private final long nowMs;
     private final Function<KeptTopic, Optional<KeptHoldings>> survey;
@@ -49,6 +54,8 @@ final class KeptFindings {
             Optional<String> topic,
             long nowMs,
             Function<KeptTopic, Optional<KeptHoldings>> survey) {
+        this.image = image;
+
         this.survey = survey;
         this.newestFirst =
                 image.kept().topics().values().stream()
@@ -96,6 +103,37 @@ final class KeptFindings {
             unnamed = 0;
         }
         reportRetention(report, withFiles);
+    }
+
+    /** Reports the topic whose grace ends first, among those that the report covers. */
+    void reportGrace(FindingReport report) {
+        List<TopicImage> topics =
+                image.kept().graces().entrySet().stream()
+                        .sorted(Comparator.comparingLong(each -> each.getValue().index()))
+                        .flatMap(each -> image.topic(each.getKey()).stream())
+                        .filter(topic -> report.covers(topic.name()))
+                        .filter(topic ->
+                                !RetentionPolicy.of(image, topic).equals(RetentionPolicy.UNLIMITED))
+                        .toList();
+        if (topics.isEmpty()) {
+            return;
+        }
+        TopicImage first = topics.getFirst();
+        report.topic(
+                Level.ADVICE,
+                FindingCause.RETENTION_GRACE,
+                first.name(),
+                0,
+                "%s was undeleted or restored. %s%s"
+                        .formatted(
+                                first.name(),
+                                GraceText.ofTopic(image, first, nowMs).orElseThrow(),
+                                topics.size() == 1
+                                        ? ""
+                                        : " Retention also spares %s."
+                                                .formatted(
+                                                        Plural.of(
+                                                                topics.size() - 1, "more topic"))));
     }
 
     /** Brokers have different files, so a common subject keeps their findings to one line. */

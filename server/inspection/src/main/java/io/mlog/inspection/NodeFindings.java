@@ -165,6 +165,7 @@ public final class NodeFindings {
 
     private void reportKept(Caller caller, FeatureFindings report) {
         KeptFindings kept = new KeptFindings(image, caller, request.topic(), nowMs, this::survey);
+        kept.reportGrace(report);
         if (request.topic().isEmpty()) {
             kept.report(report, this::withKeptFiles);
             return;

@@ -2,10 +2,12 @@ package io.mlog.systemtests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicId;
+import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.protocol.UndeleteTopic;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.TestCluster;
@@ -94,8 +96,42 @@ final class UndeleteRepairTest {
                 .contains("no reachable broker has an intact copy of the offsets 0 to 1");
     }
 
+    @Test
+    void theUndeletionAndTheFindingsSayHowLongRetentionSparesTheTopic() throws Exception {
+        Deleted topic = fillAndDelete("spared");
+        assertThat(plan(topic).notes()).singleElement().asString().contains("for 24 hours");
+
+        assertThat(undelete(topic).notes()).singleElement().asString().contains("spared until 20");
+
+        cluster.awaitConverged();
+        assertThat(admin.inspect().findings("spared"))
+                .filteredOn(finding -> finding.cause().equals("RETENTION_GRACE"))
+                .singleElement()
+                .matches(finding -> finding.sentence().contains("spared until 20"));
+    }
+
+    @Test
+    void theFindingsAndTheListNoticeThatAllFilesAreGone() throws Exception {
+        Deleted topic = fillAndDelete("gone");
+        for (int node : cluster.nodes()) {
+            inject(Fault.ALL_MISSING, topic, node);
+        }
+
+        assertThat(admin.deletedTopics().list(Optional.of("gone")).entries())
+                .singleElement()
+                .matches(ListDeletedTopics.Entry::lost);
+        Await.until(
+                LIMIT,
+                "a survey that finishes in time",
+                () ->
+                        catchThrowable(() -> admin.inspect().findings("gone"))
+                                .getMessage()
+                                .contains("No record can be brought back"));
+    }
+
     private static Deleted fillAndDelete(String name) throws Exception {
-        admin.createTopic(name, 1, 3, Map.of("segment.bytes", "1048576"));
+        admin.createTopic(
+                name, 1, 3, Map.of("segment.bytes", "1048576", "retention.ms", "604800000"));
         try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
             for (int i = 0; i < RECORDS; i++) {
                 producer.send(new ProducerRecord<>(name, value(i).getBytes(UTF_8))).get();

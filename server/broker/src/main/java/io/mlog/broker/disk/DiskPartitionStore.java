@@ -455,7 +455,9 @@ public final class DiskPartitionStore implements PartitionStore {
             opened.add(
                     open(
                             each,
-                            settings.computeIfAbsent(topic.id(), _ -> settings(topic)),
+                            settings.computeIfAbsent(
+                                    topic.id(),
+                                    id -> latestImage.kept().applied(id, settings(topic))),
                             missing));
         }
         if (metadataVersion < MetadataLevel.SAFEGUARDS) {

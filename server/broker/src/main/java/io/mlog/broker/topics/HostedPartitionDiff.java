@@ -1,6 +1,7 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.image.ImageDelta;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicImage;
@@ -97,7 +98,7 @@ final class HostedPartitionDiff {
             }
         }
         Map<String, String> present = store.topicDefaults();
-        boolean configChanged = !present.equals(defaults);
+        boolean configChanged = !present.equals(defaults) || hasEndedGrace(image);
         Map<TopicImage, BitSet> changed =
                 changed(delta, image, configChanged || !delta.brokers().isEmpty());
         boolean afterSmallTopic = false;
@@ -120,6 +121,14 @@ final class HostedPartitionDiff {
                         ? LogBacklog.STEP_LOGS_WITHOUT_FILES
                         : LogBacklog.STEP_LOGS;
         runStep(backlog.begin(before, image.appliedIndex(), work, stepLogs));
+    }
+
+    private boolean hasEndedGrace(MetadataImage image) {
+        Map<TopicId, KeptImage.Grace> before = appliedImage.kept().graces();
+        Map<TopicId, KeptImage.Grace> now = image.kept().graces();
+        return !before.equals(now)
+                && before.keySet().stream()
+                        .anyMatch(id -> !now.containsKey(id) && image.topic(id).isPresent());
     }
 
     private static boolean startWithoutFiles(MetadataImage image, Set<TopicImage> topics) {
@@ -236,12 +245,12 @@ final class HostedPartitionDiff {
     /**
      * Applies the image to those of the given partitions that are hosted.
      *
-     * @param defaultsChanged whether this broker's topic defaults have changed
+     * @param defaultsChanged whether this broker's topic defaults, or the graces, have changed
      * @return the partitions that are neither hosted nor in the backlog yet
      */
     private List<TopicPartition> change(
             MetadataImage image, TopicImage topic, BitSet partitions, boolean defaultsChanged) {
-        TopicSettings settings = store.settings(topic);
+        TopicSettings settings = image.kept().applied(topic.id(), store.settings(topic));
         TopicImage before = appliedImage.topic(topic.id()).orElse(null);
         boolean configChanged = defaultsChanged || before == null || !before.isConfiguredAs(topic);
         List<TopicPartition> absent = new ArrayList<>();

@@ -2,18 +2,23 @@ package io.mlog.broker.topics;
 
 import io.mlog.core.kept.KeptAges;
 import io.mlog.core.kept.KeptExpiry;
+import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.Plural;
+import io.mlog.model.TopicId;
 import io.mlog.services.Feature;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.RegisteredBudgets;
 import io.mlog.services.topics.KeptData;
+import io.mlog.services.topics.KeptFiles;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -27,6 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class KeptUpkeep implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(KeptUpkeep.class);
     private static final long ROUND_MS = 1000;
+
+    /** Retention gets this long to free a disk, before the graces of further topics end. */
+    private static final long RELIEF_MS = 10_000;
+
     private static final int SHARE_DIVISOR = 10;
     private static final int MAX_NAMED = 10;
 
@@ -34,23 +43,30 @@ public final class KeptUpkeep implements Feature {
     private final FromImage<MetadataFootprint> footprint = MetadataFootprint.tracked();
     private final KeptAges ages = new KeptAges();
     private final KeptContents contents;
+    private final KeptFiles files;
+    private long nextReliefMs;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
 
     public KeptUpkeep(FeatureContext broker, KeptData kept) {
         this.broker = broker;
+        this.files = kept.local();
         this.contents = new KeptContents(kept::survey);
     }
 
     @Override
     public void published(MetadataImage image) {
-        boolean keeps = !image.kept().topics().isEmpty() || !image.kept().discarded().isEmpty();
+        boolean keeps =
+                !image.kept().topics().isEmpty()
+                        || !image.kept().discarded().isEmpty()
+                        || !image.kept().graces().isEmpty();
         if (keeps && !closed && scheduled.compareAndSet(false, true)) {
             broker.timer().after(ROUND_MS, this::round);
         }
     }
 
     private void round() {
+        relieveDisk();
         if (closed || !broker.quorum().quorumLeadership().leading()) {
             next();
             return;
@@ -68,13 +84,13 @@ public final class KeptUpkeep implements Feature {
     private CompletableFuture<Void> expire(MetadataImage image, long roomBytes) {
         long nowMs = broker.clock().millis();
         long uptimeMs = broker.timer().nowMs();
-        ages.note(image.kept().topics().values(), uptimeMs);
+        ages.note(image.kept(), uptimeMs);
         KeptExpiry round =
                 KeptExpiry.of(
                         image,
                         broker.clock().stampMs(nowMs),
                         broker.clock().limit(nowMs),
-                        kept -> ages.minAgeMs(kept, uptimeMs),
+                        id -> ages.minAgeMs(id, uptimeMs),
                         roomBytes,
                         MetadataFootprint::keptBytes,
                         contents::of);
@@ -91,6 +107,37 @@ public final class KeptUpkeep implements Feature {
                         .map(MetadataCommand.ChangeKept::new)
                         .map(broker.log()::submit)
                         .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Ends the graces that make this broker's disk reject writes. Runs on every broker. */
+    private void relieveDisk() {
+        MetadataImage image = broker.log().image();
+        long uptimeMs = broker.timer().nowMs();
+        if (closed
+                || image.kept().graces().isEmpty()
+                || !broker.directory().diskSpace().full()
+                || uptimeMs < nextReliefMs) {
+            return;
+        }
+        nextReliefMs = uptimeMs + RELIEF_MS;
+        // A failure is repeated while the disk is full.
+        var _ =
+                files.wouldDrop(image.kept().graces().keySet())
+                        .thenAccept(ids -> endGraces(image, ids));
+    }
+
+    private void endGraces(MetadataImage image, Set<TopicId> topics) {
+        List<TopicId> ids = topics.stream().limit(MetadataLimits.CHANGES_AT_ONCE).toList();
+        if (!ids.isEmpty()) {
+            LOG.warn(
+                    "the disk is full, so retention applies again to these undeleted or restored topics: {}",
+                    ids.stream().limit(MAX_NAMED).map(image.topicNames()::get).toList());
+            var _ =
+                    broker.log()
+                            .submit(
+                                    new MetadataCommand.ChangeKept(
+                                            new KeptStep.EndGrace(ids, image.appliedIndex())));
+        }
     }
 
     private void next() {

@@ -207,6 +207,42 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         assertThat(hosted(ORDERS).log().isCorrupt()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"retention.ms", "retention.bytes"})
+    void retentionSparesAnUndeletedLogUntilItsGraceEnds(String limit) throws IOException {
+        submit(
+                new MetadataCommand.CreateTopic(
+                        "orders", ORDERS_ID, -1, -1, List.of(List.of(1)), Map.of(limit, "1")));
+        act();
+        for (int i = 0; i < 3; i++) {
+            append(0);
+            hosted(ORDERS).log().roll();
+        }
+        hosted(ORDERS).maintenance().flush();
+        delete();
+        act();
+        time.pass(60_000);
+        undelete("orders", 1, 1);
+        assertThat(startAfterRetention()).isZero();
+        restart();
+        assertThat(startAfterRetention()).isZero();
+        assertThat(hosted(ORDERS).tiered().policy().isOverAge(0, 60_000)).isFalse();
+        assertThat(hosted(ORDERS).tiered().policy().isEnough(1000)).isFalse();
+
+        change(new KeptStep.EndGrace(List.of(ORDERS_ID), Long.MAX_VALUE));
+
+        assertThat(startAfterRetention()).isPositive();
+    }
+
+    private long startAfterRetention() {
+        act();
+        time.pass(10);
+        act();
+        assertThat(hosted(ORDERS).leading()).isPresent();
+        hosted(ORDERS).maintenance().clean();
+        return hosted(ORDERS).log().logStartOffset();
+    }
+
     @Test
     void aLogThatCannotBeOpenedIsKept() throws IOException {
         createWithRecords();

@@ -1,8 +1,7 @@
 package io.mlog.core.kept;
 
-import io.mlog.core.metadata.image.KeptTopic;
+import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.model.TopicId;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,20 +14,22 @@ public final class KeptAges {
 
     private record Seen(long sinceMs, long uptimeMs) {}
 
-    /** Takes the present entries. */
-    public void note(Collection<KeptTopic> entries, long uptimeMs) {
+    /** Takes the present entries and graces. An ID has at most one of both. */
+    public void note(KeptImage kept, long uptimeMs) {
         Map<TopicId, Seen> now = new HashMap<>();
-        for (KeptTopic kept : entries) {
-            Seen before = seen.get(kept.id());
-            boolean same = before != null && before.sinceMs == kept.sinceMs();
-            now.put(kept.id(), same ? before : new Seen(kept.sinceMs(), uptimeMs));
-        }
+        kept.topics().forEach((id, entry) -> now.put(id, seen(id, entry.sinceMs(), uptimeMs)));
+        kept.graces().forEach((id, grace) -> now.put(id, seen(id, grace.sinceMs(), uptimeMs)));
         seen = now;
     }
 
-    /** The age that the entry has at least; 0 for an unknown one. */
-    public long minAgeMs(KeptTopic kept, long uptimeMs) {
-        Seen first = seen.get(kept.id());
-        return first == null || first.sinceMs != kept.sinceMs() ? 0 : uptimeMs - first.uptimeMs;
+    private Seen seen(TopicId id, long sinceMs, long uptimeMs) {
+        Seen before = seen.get(id);
+        return before != null && before.sinceMs == sinceMs ? before : new Seen(sinceMs, uptimeMs);
+    }
+
+    /** The age that a noted entry or grace has at least; 0 for an unknown one. */
+    public long minAgeMs(TopicId id, long uptimeMs) {
+        Seen first = seen.get(id);
+        return first == null ? 0 : uptimeMs - first.uptimeMs;
     }
 }

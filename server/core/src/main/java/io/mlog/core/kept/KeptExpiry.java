@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -18,7 +19,7 @@ import java.util.function.ToLongFunction;
  *
  * @param expired the entries whose period has ended
  * @param displaced the other entries for which there is no memory: empty ones, then the oldest
- * @param steps the commands for both, and for the entries that are still undated
+ * @param steps the commands for both, for the graces that have ended, and for what is undated
  */
 public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, List<KeptStep> steps) {
     /**
@@ -39,26 +40,28 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
      *
      * @param nowMs dates new entries
      * @param limitMs the time by which entries expire
-     * @param minAgeMs the age that an entry has at least, whatever its date is
+     * @param minAgeMs the age that an entry or a grace has at least, whatever its date is
      * @param roomBytes the heap that all entries may use
      */
     public static KeptExpiry of(
             MetadataImage image,
             long nowMs,
             long limitMs,
-            ToLongFunction<KeptTopic> minAgeMs,
+            ToLongFunction<TopicId> minAgeMs,
             long roomBytes,
             ToLongFunction<KeptTopic> heapBytes,
             Function<KeptTopic, Contents> contents) {
         long windowMs = KeptImage.windowMs(image);
+        BiPredicate<TopicId, Long> over =
+                (id, sinceMs) ->
+                        windowMs == 0
+                                || (sinceMs != KeptTopic.UNDATED
+                                        && Math.max(limitMs - sinceMs, minAgeMs.applyAsLong(id))
+                                                >= windowMs);
         List<KeptTopic> expired = new ArrayList<>();
         List<KeptTopic> others = new ArrayList<>();
         for (KeptTopic kept : image.kept().oldestFirst()) {
-            boolean over =
-                    kept.sinceMs() != KeptTopic.UNDATED
-                            && Math.max(limitMs - kept.sinceMs(), minAgeMs.applyAsLong(kept))
-                                    >= windowMs;
-            (over || windowMs == 0 ? expired : others).add(kept);
+            (over.test(kept.id(), kept.sinceMs()) ? expired : others).add(kept);
         }
         List<KeptTopic> displaced = displaced(others, roomBytes, heapBytes, contents);
         List<TopicId> ids = new ArrayList<>();
@@ -69,7 +72,20 @@ public record KeptExpiry(List<KeptTopic> expired, List<KeptTopic> displaced, Lis
             int to = Math.min(ids.size(), from + MetadataLimits.CHANGES_AT_ONCE);
             steps.add(new KeptStep.Discard(ids.subList(from, to), false, image.appliedIndex()));
         }
-        if (others.stream().anyMatch(kept -> kept.sinceMs() == KeptTopic.UNDATED)) {
+        Map<TopicId, KeptImage.Grace> graces = image.kept().graces();
+        List<TopicId> ended =
+                graces.entrySet().stream()
+                        .filter(each -> over.test(each.getKey(), each.getValue().sinceMs()))
+                        .map(Map.Entry::getKey)
+                        .limit(MetadataLimits.CHANGES_AT_ONCE)
+                        .toList();
+        if (!ended.isEmpty()) {
+            steps.add(new KeptStep.EndGrace(ended, image.appliedIndex()));
+        }
+        if (others.stream().anyMatch(kept -> kept.sinceMs() == KeptTopic.UNDATED)
+                || (!image.remote().isRestoring()
+                        && graces.values().stream()
+                                .anyMatch(it -> it.sinceMs() == KeptTopic.UNDATED))) {
             steps.add(new KeptStep.Date(image.appliedIndex(), nowMs));
         }
         steps.addAll(abandoned(image));

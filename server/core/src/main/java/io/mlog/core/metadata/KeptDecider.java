@@ -39,6 +39,7 @@ final class KeptDecider {
         return switch (step) {
             case KeptStep.Date date -> Decision.accept(date(image, date));
             case KeptStep.Discard discard -> Decision.accept(discard(image, discard));
+            case KeptStep.EndGrace end -> Decision.accept(GraceDecider.end(image, end));
             case KeptStep.Confirm confirm ->
                     Decision.accept(confirm(image, confirm.brokerId(), confirm.ids()));
             case KeptStep.Erase erase -> Decision.accept(erase(image, erase));
@@ -90,6 +91,13 @@ final class KeptDecider {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : shortened(before, after)) {
             RetentionPolicy former = RetentionPolicy.of(before, topic);
+            if (before.kept().graces().containsKey(topic.id())) {
+                if (before.remote().isRestoring()) {
+                    continue; // A restore sets the source's defaults, and intends no deletion.
+                }
+                former = RetentionPolicy.UNLIMITED;
+                records.add(new MetadataRecord.GraceChanged(topic.id(), null));
+            }
             KeptTopic earlier = before.kept().retentionOf(topic.id()).orElse(null);
             KeptTopic kept =
                     earlier != null && earlier.cause() instanceof KeptTopic.Retention first
@@ -195,11 +203,12 @@ final class KeptDecider {
     }
 
     private static List<MetadataRecord> date(MetadataImage image, KeptStep.Date date) {
-        return image.kept().topics().values().stream()
+        List<MetadataRecord> records = new ArrayList<>(GraceDecider.date(image, date));
+        image.kept().topics().values().stream()
                 .filter(kept ->
                         kept.sinceMs() == KeptTopic.UNDATED && kept.index() <= date.upToIndex())
-                .<MetadataRecord>map(kept -> new KeptChanged(kept.id(), kept.since(date.nowMs())))
-                .toList();
+                .forEach(kept -> records.add(new KeptChanged(kept.id(), kept.since(date.nowMs()))));
+        return records;
     }
 
     private static List<MetadataRecord> discard(MetadataImage image, KeptStep.Discard discard) {

@@ -151,6 +151,9 @@ final class RestoreDecider {
                                         configs),
                                 replicas < topic.replicas() ? Factor.AUTOMATIC : topic.factor()));
         records.addAll(MinIsrDecider.mark(image, topic.name(), topic.configs(), configs));
+        if (!InternalTopics.contains(topic.name())) {
+            records.addAll(GraceDecider.begin(image, topic.id()));
+        }
         for (MetadataRecord record : List.copyOf(records)) {
             if (record instanceof MetadataRecord.PartitionCreated created) {
                 continueLog(topic, created.partition(), records);

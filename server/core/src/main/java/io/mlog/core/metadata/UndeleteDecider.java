@@ -11,6 +11,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -64,6 +65,10 @@ final class UndeleteDecider {
         }
         List<MetadataRecord> records = records(image, kept, step.name(), step.partitions());
         records.add(new MetadataRecord.KeptChanged(kept.id(), null));
+        if (kept.cause() instanceof KeptTopic.Deletion
+                && !RetentionPolicy.of(image, kept).equals(RetentionPolicy.UNLIMITED)) {
+            records.addAll(GraceDecider.begin(image, kept.id()));
+        }
         // This entry collects the topic's records again, so the ACLs of the new name must apply.
         image.kept()
                 .retentionOf(kept.id())

@@ -60,6 +60,42 @@ class KeptTopicsTest {
     }
 
     @Test
+    void retentionSparesAnUndeletedTopicForOnePeriodFromItsReturn() {
+        delete("t");
+        run(round(1000, 1000, 100));
+        step(undelete(id, "t", 1));
+        run(round(5000, 5000, 100));
+
+        run(round(DAY_MS + 4999, DAY_MS + 4999, 100));
+        assertThat(kept().graces()).containsOnlyKeys(id);
+        run(round(9 * DAY_MS, DAY_MS, 100));
+        assertThat(kept().graces()).as("with a clock that is not confirmed").containsOnlyKeys(id);
+        KeptExpiry last = round(DAY_MS + 5000, DAY_MS + 5000, 100);
+        run(last);
+        assertThat(kept().graces()).isEmpty();
+
+        delete("t");
+        step(undelete(id, "t", 1));
+        run(last);
+        assertThat(kept().graces()).as("after a late repetition").containsOnlyKeys(id);
+        delete("t");
+        assertThat(kept().graces()).isEmpty();
+    }
+
+    @Test
+    void aShorterRetentionEndsTheGraceAndKeepsAllThatItRemoves() {
+        delete("t");
+        step(undelete(id, "t", 1));
+        alter("retention.ms", "6000");
+        assertThat(kept().graces()).containsOnlyKeys(id);
+
+        alter("retention.ms", "10");
+
+        assertThat(kept().graces()).isEmpty();
+        assertThat(former(id)).isEqualTo(RetentionPolicy.UNLIMITED);
+    }
+
+    @Test
     void aReusedNameNeedsAnotherOne() {
         delete("t");
         cluster.withTopic(1);
@@ -290,10 +326,10 @@ class KeptTopicsTest {
     void anEntryThatAFastClockHasDatedExpiresAfterTheWindowOfRunningTime() {
         KeptAges ages = new KeptAges();
         delete("t");
-        ages.note(kept().topics().values(), 0);
+        ages.note(kept(), 0);
         run(round(365 * DAY_MS, 1000, 100));
-        ages.note(kept().topics().values(), 5);
-        ages.note(kept().topics().values(), 9);
+        ages.note(kept(), 5);
+        ages.note(kept(), 9);
 
         assertThat(expiredAtUptime(ages, DAY_MS + 4)).isEmpty();
         assertThat(expiredAtUptime(ages, DAY_MS + 5)).hasSize(1);
@@ -304,7 +340,7 @@ class KeptTopicsTest {
                         cluster.image(),
                         0,
                         0,
-                        kept -> ages.minAgeMs(kept, uptimeMs),
+                        entry -> ages.minAgeMs(entry, uptimeMs),
                         100,
                         _ -> 1,
                         _ -> Contents.RECORDS)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.codec.ImageCodec;
+import io.mlog.core.metadata.command.KeptStep;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
@@ -149,6 +151,16 @@ class RestoreCommandsTest {
         Commands unfinished = Commands.clusterOf(1);
         unfinished.done(restore(BEGIN, TAKE_OVER));
         assertThat(unfinished.image().remote().restore().orElseThrow().inherited()).isEmpty();
+    }
+
+    @Test
+    void retentionSparesARestoredTopicFromTheEndOfTheRestore() {
+        cluster.done(restore(BEGIN, orders(1)));
+        cluster.done(new MetadataCommand.ChangeKept(new KeptStep.Date(Long.MAX_VALUE, 5)));
+        cluster.done(restore(FINISH));
+        cluster.done(new MetadataCommand.ChangeKept(new KeptStep.Date(Long.MAX_VALUE, 9)));
+
+        assertThat(cluster.image().kept().graces().get(ORDERS).sinceMs()).isEqualTo(9);
     }
 
     @Test

@@ -6,16 +6,14 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.model.ByteSize;
 import io.mlog.model.Plural;
 import io.mlog.protocol.ListDeletedTopics;
-import io.mlog.services.text.DurationWords;
+import io.mlog.services.text.GraceText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** States what an undeletion loses or risks, and what its partitions wait for. */
@@ -73,15 +71,8 @@ final class ReturnText {
     }
 
     private static String retention(MetadataImage image, KeptTopic entry) {
-        RetentionPolicy now = RetentionPolicy.of(image, image.topic(entry.source()).orElseThrow());
-        StringJoiner limits = new StringJoiner(" or ");
-        if (now.ms() >= 0) {
-            limits.add(DurationWords.of(now.ms()));
-        }
-        if (now.bytes() >= 0) {
-            limits.add(ByteSize.of(now.bytes()));
-        }
-        return limits.toString();
+        return GraceText.limits(
+                RetentionPolicy.of(image, image.topic(entry.source()).orElseThrow()));
     }
 
     /** Empty if every partition has a leader. */

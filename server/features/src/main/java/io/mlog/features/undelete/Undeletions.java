@@ -25,6 +25,7 @@ import io.mlog.rpc.UndeleteService;
 import io.mlog.services.Feature;
 import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.services.security.Caller;
+import io.mlog.services.text.GraceText;
 import io.mlog.services.topics.KeptData;
 import io.mlog.services.topics.KeptFiles;
 import io.mlog.services.topics.TopicService;
@@ -118,16 +119,28 @@ public final class Undeletions implements Feature, UndeleteService, KeptData {
     public CompletableFuture<UndeleteTopic.Response> undelete(
             UndeleteTopic.Request request, Caller caller) {
         return withCurrentImage(
-                blocking,
-                image ->
-                        new Undeletion(
-                                        log,
-                                        brokers,
-                                        topics.by(caller),
-                                        schemasTopic,
-                                        image,
-                                        request)
-                                .run());
+                        blocking,
+                        image ->
+                                new Undeletion(
+                                                log,
+                                                brokers,
+                                                topics.by(caller),
+                                                schemasTopic,
+                                                image,
+                                                request)
+                                        .run())
+                .thenApply(this::withNotes);
+    }
+
+    private UndeleteTopic.Response withNotes(UndeleteTopic.Response response) {
+        return response.withNotes(
+                GraceText.ofUndeletion(
+                                log.image(),
+                                response.topicId(),
+                                response.newName(),
+                                clockMs.getAsLong())
+                        .stream()
+                        .toList());
     }
 
     @Override

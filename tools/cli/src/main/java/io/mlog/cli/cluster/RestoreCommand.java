@@ -7,6 +7,8 @@ import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
+import io.mlog.model.FindingCause;
+import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
@@ -183,6 +185,7 @@ final class RestoreCommand implements Callable<Integer> {
             }
             warn(progress);
             if (progress.phase() == Phase.DONE) {
+                sayGrace(admin);
                 return 0;
             }
             if (System.nanoTime() - deadline > 0) {
@@ -192,6 +195,18 @@ final class RestoreCommand implements Callable<Integer> {
                 return 1;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        }
+    }
+
+    /** Prints until when retention spares the restored topics. */
+    private void sayGrace(AdminClient admin) {
+        try {
+            admin.inspect().survey(_ -> false).findings().stream()
+                    .filter(each -> each.cause().equals(FindingCause.RETENTION_GRACE.name()))
+                    .limit(1)
+                    .forEach(each -> say(each.sentence()));
+        } catch (MlogException _) {
+            // The restore has succeeded, and it may have replaced this client's user.
         }
     }
 

@@ -80,6 +80,7 @@ final class UndeleteTopicCommand implements Callable<Integer> {
             plan.warnings().forEach(warning -> say("Warning: " + warning));
             if (dryRun) {
                 print(plan.done() ? "already undeleted" : "would undelete", plan);
+                plan.notes().forEach(this::say);
                 return 0;
             }
             if (!plan.warnings().isEmpty() && !confirmation.ask(connect, admin)) {
@@ -87,6 +88,7 @@ final class UndeleteTopicCommand implements Callable<Integer> {
             }
             UndeleteTopic.Response result = undelete(admin.deletedTopics(), plan);
             print(plan.done() ? "already undeleted" : "undeleted", result);
+            result.notes().forEach(this::say);
             result.waitingFor().forEach(this::say);
             return result.waitingFor().isEmpty() ? 0 : 1;
         }
@@ -113,7 +115,8 @@ final class UndeleteTopicCommand implements Callable<Integer> {
                 result.partitions(),
                 result.done(),
                 plan.warnings(),
-                result.waitingFor());
+                result.waitingFor(),
+                result.notes());
     }
 
     private void print(String verb, UndeleteTopic.Response result) {
@@ -134,7 +137,9 @@ final class UndeleteTopicCommand implements Callable<Integer> {
                 "warnings",
                 result.warnings(),
                 "waitingFor",
-                result.waitingFor());
+                result.waitingFor(),
+                "notes",
+                result.notes());
     }
 
     private void say(String sentence) {

@@ -42,6 +42,7 @@ function Restore({ entry: { topic, topicId, cause }, onClose }) {
       ${!plan && !problem && html`<p class="quiet loading">Checking which records the brokers have…</p>`}
       ${tried.attempt === 0 && html`<${Problem} of=${problem} />`}
       ${warnings.map(warning => html`<p class="finding warning">${warning}</p>`)}
+      ${plan?.notes?.map(note => html`<p>${note}</p>`)}
       ${cause === 'deletion' && tried.attempt === 0 && plan && plan.newName !== topic && html`<p>The name ${topic} is not available. Choose another name.</p>`}
       <${Field} label="Name of the restored topic" required value=${as} onInput=${event => set('as', event.target.value)} />
     <//>`;

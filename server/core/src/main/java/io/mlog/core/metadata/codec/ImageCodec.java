@@ -184,6 +184,9 @@ public final class ImageCodec {
         if (image.level() >= MetadataLevel.KEPT_TRANSACTIONS) {
             KeptFields.putTransactions(image.kept(), out);
         }
+        if (image.level() >= MetadataLevel.RETENTION_GRACE) {
+            KeptFields.putGraces(image.kept(), out);
+        }
         return out.bytes();
     }
 
@@ -235,6 +238,9 @@ public final class ImageCodec {
                 level >= MetadataLevel.KEPT_TOPICS ? KeptFields.takeImage(in) : KeptImage.EMPTY;
         if (level >= MetadataLevel.KEPT_TRANSACTIONS) {
             kept = kept.withTransactions(KeptFields.takeTransactions(in));
+        }
+        if (level >= MetadataLevel.RETENTION_GRACE) {
+            kept = kept.withGraces(KeptFields.takeGraces(in));
         }
         in.end();
         ClusterDefaults.InEffect inEffect = defaults.inEffect(level, configs);

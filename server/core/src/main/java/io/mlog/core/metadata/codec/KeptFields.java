@@ -33,6 +33,7 @@ final class KeptFields {
     private static final int ERASE = 5;
     private static final int END_TRANSACTION = 6;
     private static final int RECLAIM = 7;
+    private static final int END_GRACE = 9;
 
     private KeptFields() {}
 
@@ -94,6 +95,16 @@ final class KeptFields {
                 out);
     }
 
+    static void putGraces(KeptImage kept, FieldWriter out) {
+        putById(
+                kept.graces(),
+                grace -> {
+                    out.putLong(grace.index());
+                    out.putLong(grace.sinceMs());
+                },
+                out);
+    }
+
     static Map<TopicId, KeptTransactions> takeTransactions(FieldReader in) {
         return in.takeMap(
                 ID_BYTES,
@@ -112,6 +123,11 @@ final class KeptFields {
 
     private static KeptTransactions.Outcome takeOutcome(FieldReader in) {
         return new KeptTransactions.Outcome(in.takeLong(), in.takeInt(), in.takeFlag());
+    }
+
+    static Map<TopicId, KeptImage.Grace> takeGraces(FieldReader in) {
+        return in.takeMap(
+                ID_BYTES, in::takeTopicId, () -> new KeptImage.Grace(in.takeLong(), in.takeLong()));
     }
 
     private static <V> void putById(Map<TopicId, V> map, Consumer<V> put, FieldWriter out) {
@@ -190,6 +206,11 @@ final class KeptFields {
                 out.putByte(discard.requested() ? 1 : 0);
                 out.putLong(discard.upToIndex());
             }
+            case KeptStep.EndGrace end -> {
+                out.putByte(END_GRACE);
+                out.putList(end.ids(), out::putTopicId);
+                out.putLong(end.upToIndex());
+            }
             case KeptStep.Confirm confirm -> {
                 out.putByte(CONFIRM);
                 out.putInt(confirm.brokerId());
@@ -243,6 +264,8 @@ final class KeptFields {
             case DISCARD ->
                     new KeptStep.Discard(
                             in.takeList(ID_BYTES, in::takeTopicId), in.takeFlag(), in.takeLong());
+            case END_GRACE ->
+                    new KeptStep.EndGrace(in.takeList(ID_BYTES, in::takeTopicId), in.takeLong());
             case CONFIRM ->
                     new KeptStep.Confirm(in.takeInt(), in.takeList(ID_BYTES, in::takeTopicId));
             case ERASE ->

@@ -6,7 +6,9 @@ import java.util.List;
 
 /** A change of the {@link io.mlog.core.metadata.image.KeptImage}. Every step can be repeated. */
 public sealed interface KeptStep {
-    /** Starts the period of the undated entries whose index is at most {@code upToIndex}. */
+    /**
+     * Starts the period of the undated entries and graces whose index is at most {@code upToIndex}.
+     */
     record Date(long upToIndex, long nowMs) implements KeptStep {}
 
     /**
@@ -45,6 +47,17 @@ public sealed interface KeptStep {
     record Erase(List<Floor> floors) implements KeptStep {
         public Erase {
             floors = List.copyOf(floors);
+        }
+    }
+
+    /**
+     * Lets retention apply to these topics again.
+     *
+     * @param upToIndex skips a grace that is newer than the image on which the sender decided
+     */
+    record EndGrace(List<TopicId> ids, long upToIndex) implements KeptStep {
+        public EndGrace {
+            ids = List.copyOf(ids);
         }
     }
 

@@ -136,6 +136,7 @@ public final class ImageReplay {
                 kept.topicDeleted(deleted.id());
             }
             case MetadataRecord.KeptChanged changed -> kept.put(changed);
+            case MetadataRecord.GraceChanged changed -> kept.put(changed);
             case MetadataRecord.DiscardChanged changed -> kept.put(changed);
             case MetadataRecord.TopicReturned returned -> kept.put(returned);
             case MetadataRecord.KeptTransactionsChanged changed -> kept.put(changed);

@@ -11,6 +11,7 @@ final class KeptDraft {
     private final Map<TopicId, @Nullable KeptTopic> topics = new HashMap<>();
     private final Map<TopicId, KeptImage.@Nullable Discarded> discarded = new HashMap<>();
     private final Map<TopicId, KeptImage.@Nullable Returned> returned = new HashMap<>();
+    private final Map<TopicId, KeptImage.@Nullable Grace> graces = new HashMap<>();
     private final Map<TopicId, @Nullable TopicId> retentions = new HashMap<>();
     private final Map<TopicId, @Nullable KeptTransactions> transactions = new HashMap<>();
 
@@ -36,6 +37,10 @@ final class KeptDraft {
         returned.put(change.id(), change.returned());
     }
 
+    void put(MetadataRecord.GraceChanged change) {
+        graces.put(change.id(), change.grace());
+    }
+
     void put(MetadataRecord.KeptTransactionsChanged change) {
         transactions.put(change.id(), change.transactions());
     }
@@ -48,6 +53,9 @@ final class KeptDraft {
 
     void topicDeleted(TopicId id) {
         forgetTransactions(id);
+        if (before.graces().containsKey(id)) {
+            graces.put(id, null);
+        }
         if (before.returned().containsKey(id)) {
             returned.put(id, null);
         }
@@ -57,6 +65,7 @@ final class KeptDraft {
         if (topics.isEmpty()
                 && discarded.isEmpty()
                 && returned.isEmpty()
+                && graces.isEmpty()
                 && transactions.isEmpty()) {
             return before;
         }
@@ -64,6 +73,7 @@ final class KeptDraft {
                 SharedMap.copyOf(before.topics()).with(topics),
                 SharedMap.copyOf(before.discarded()).with(discarded),
                 SharedMap.copyOf(before.returned()).with(returned),
+                SharedMap.copyOf(before.graces()).with(graces),
                 SharedMap.copyOf(before.retentions()).with(retentions),
                 SharedMap.copyOf(before.transactions()).with(transactions));
     }

@@ -14,6 +14,7 @@ import java.util.Set;
  *
  * @param discarded the evidence by which brokers delete kept data
  * @param returned the live topics that were undeleted
+ * @param graces the live topics that retention spares, from metadata version 13 on
  * @param retentions the ID of each {@link KeptTopic.Retention} entry by its source; derived
  * @param transactions of deleted and of undeleted topics
  */
@@ -21,6 +22,7 @@ public record KeptImage(
         Map<TopicId, KeptTopic> topics,
         Map<TopicId, Discarded> discarded,
         Map<TopicId, Returned> returned,
+        Map<TopicId, Grace> graces,
         Map<TopicId, TopicId> retentions,
         Map<TopicId, KeptTransactions> transactions) {
     public static final KeptImage EMPTY = of(Map.of(), Map.of(), Map.of());
@@ -63,10 +65,25 @@ public record KeptImage(
      */
     public record Returned(String formerName, long index, int leaderEpoch) {}
 
+    /**
+     * The period after an undeletion or a restore in which retention deletes nothing of a topic, so
+     * that users can read what came back. It is as long as the period of a kept entry.
+     *
+     * @param index the metadata index of the change that brought the topic back
+     * @param sinceMs {@link KeptTopic#UNDATED} until the controller has recorded it
+     */
+    public record Grace(long index, long sinceMs) {
+        /** When the period ends. An undated one counts from {@code nowMs}. */
+        public long untilMs(long windowMs, long nowMs) {
+            return (sinceMs == KeptTopic.UNDATED ? nowMs : sinceMs) + windowMs;
+        }
+    }
+
     public KeptImage {
         topics = SharedMap.copyOf(topics);
         discarded = SharedMap.copyOf(discarded);
         returned = SharedMap.copyOf(returned);
+        graces = SharedMap.copyOf(graces);
         retentions = SharedMap.copyOf(retentions);
         transactions = SharedMap.copyOf(transactions);
     }
@@ -80,11 +97,25 @@ public record KeptImage(
         topics.values().stream()
                 .filter(topic -> topic.cause() instanceof KeptTopic.Retention)
                 .forEach(topic -> retentions.put(topic.source(), topic.id()));
-        return new KeptImage(topics, discarded, returned, retentions, Map.of());
+        return new KeptImage(topics, discarded, returned, Map.of(), retentions, Map.of());
     }
 
     public KeptImage withTransactions(Map<TopicId, KeptTransactions> other) {
-        return new KeptImage(topics, discarded, returned, retentions, other);
+        return new KeptImage(topics, discarded, returned, graces, retentions, other);
+    }
+
+    public KeptImage withGraces(Map<TopicId, Grace> others) {
+        return new KeptImage(topics, discarded, returned, others, retentions, transactions);
+    }
+
+    /** Whether a topic that comes back now can get a {@link Grace}. */
+    public static boolean grantsGrace(MetadataImage image) {
+        return image.level() >= MetadataLevel.RETENTION_GRACE && windowMs(image) > 0;
+    }
+
+    /** The settings that the partitions of a topic apply. */
+    public TopicSettings applied(TopicId topic, TopicSettings configured) {
+        return graces.containsKey(topic) ? configured.withoutRetention() : configured;
     }
 
     /** How long removed records are kept; 0 if deletions are final. */

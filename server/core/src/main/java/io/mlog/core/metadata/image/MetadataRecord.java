@@ -196,6 +196,9 @@ public sealed interface MetadataRecord {
     record KeptTransactionsChanged(TopicId id, KeptTransactions transactions)
             implements MetadataRecord {}
 
+    /** Retention spares a live topic. Null means that it applies again. */
+    record GraceChanged(TopicId id, KeptImage.@Nullable Grace grace) implements MetadataRecord {}
+
     /** Users, ACLs or quotas changed. */
     record AccessChanged(List<AccessEdit> edits) implements MetadataRecord {}
 }

@@ -38,6 +38,11 @@ public record RetentionPolicy(long ms, long bytes) {
                 : UNLIMITED;
     }
 
+    /** The limits that a deleted topic would have if it came back now. */
+    public static RetentionPolicy of(MetadataImage image, KeptTopic kept) {
+        return of(image, new TopicImage(kept.name(), kept.id(), kept.partitions(), kept.configs()));
+    }
+
     /** The limits of a topic with the policy {@code delete} and no limits of its own. */
     public static RetentionPolicy byDefault(MetadataImage image) {
         return new RetentionPolicy(

@@ -141,6 +141,25 @@ public record TopicSettings(
                 .settings(TopicConfigs.isProtected(topic), TopicBackups.isBackupOnly(topic));
     }
 
+    /** Local retention still applies, because it deletes only records that the store has. */
+    TopicSettings withoutRetention() {
+        return new TopicSettings(
+                -1,
+                -1,
+                segments,
+                delete,
+                compact,
+                compaction,
+                limits,
+                compression,
+                timestampType,
+                minInsyncReplicas,
+                flush,
+                validation,
+                remote,
+                deletionProtection);
+    }
+
     /**
      * Makes the settings of texts.
      *
