@@ -58,9 +58,6 @@ final class Ledger {
         long offset = -1;
         Removal removal = Removal.NONE;
 
-        /** Whether an undeletion protects it from retention. */
-        boolean protectedFromRetention;
-
         /** Whether the user's queue has delivered it since the last reset. */
         boolean delivered;
 
@@ -207,7 +204,7 @@ final class Ledger {
         for (Sent sent : all()) {
             long bytesFromHere = (long) (byId.size() - sent.position) * MAX_RECORD_BYTES;
             boolean tooLarge = retentionBytes >= 0 && bytesFromHere >= retentionBytes;
-            if ((sent.timestamp < beforeMs || tooLarge) && !sent.protectedFromRetention) {
+            if (sent.timestamp < beforeMs || tooLarge) {
                 sent.remove(how);
             }
         }

@@ -29,16 +29,14 @@ class LedgerTest {
     }
 
     @Test
-    void retentionExcusesOnlyOldRecordsThatNoUndeletionProtects() {
-        write(0, "a", committed()).protectedFromRetention = true;
+    void retentionExcusesOnlyOldRecords() {
         write(1, "b", committed());
         write(2, "c", committed());
 
         ledger.expire(2, -1, Removal.POSSIBLE);
 
-        assertThat(check(0, 2)).isEmpty();
-        assertThat(check(2)).containsExactly(Kind.LOST);
-        assertThat(check(0, 1)).containsExactly(Kind.LOST);
+        assertThat(check(2)).isEmpty();
+        assertThat(check(1)).containsExactly(Kind.LOST);
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.mlog.systemtests.faults.FaultyCluster;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,8 +32,7 @@ enum Milestone {
             cluster.awaitConverged();
             user.alone(
                     () -> {
-                        user.writes.endTransaction(true);
-                        user.writes.close();
+                        user.writes.restart();
                         user.state.reconnect();
                         user.awaitReplicas();
                     });
@@ -89,12 +90,14 @@ enum Milestone {
             cluster.wipe(node);
         }
         state.deleted.clear();
+        state.live.forEach(topic -> topic.expire(state));
         cluster.start();
         state.reconnect();
         state.command("cluster restore --from %s --take-over --yes", url(state.clusters));
         for (UserTopic topic : state.live) {
-            topic.expire(state.nowMs());
             topic.endKeeping();
+            topic.formerName = Optional.empty();
+            topic.returnedAt = OptionalLong.of(state.diskFaults.get());
             topic.id = user.changes.describe(topic.name).id;
         }
         cluster.awaitConverged();

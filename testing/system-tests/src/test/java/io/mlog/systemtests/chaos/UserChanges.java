@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -81,9 +82,9 @@ record UserChanges(UserState state) {
 
     /** Limits a topic that has no limit, by time or by size. */
     void shortenRetention(UserTopic topic) {
-        topic.keptSince = state.diskFaults.get();
+        topic.shortenedAt = state.diskFaults.get();
         topic.shortened = true;
-        topic.records().forEach(sent -> sent.protectedFromRetention = false);
+        topic.returnedAt = OptionalLong.empty();
         if (state.random.nextBoolean()) {
             topic.retentionMs = 1000;
             alter(topic, "retention.ms=" + topic.retentionMs);
@@ -95,7 +96,7 @@ record UserChanges(UserState state) {
 
     void removeRetentionLimit(UserTopic topic) {
         alter(topic, "retention.ms=-1 --config retention.bytes=-1");
-        topic.expire(state.nowMs());
+        topic.expire(state);
         topic.retentionMs = -1;
         topic.retentionBytes = -1;
     }

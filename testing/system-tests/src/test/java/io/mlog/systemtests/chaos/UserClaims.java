@@ -45,22 +45,26 @@ record UserClaims(UserState state) {
     private void checkDeleted(
             UserTopic topic, List<ListDeletedTopics.Entry> listed, List<String> wrong)
             throws Exception {
-        Predicate<ListDeletedTopics.Entry> describesIt =
-                entry ->
-                        entry.topicId().equals(topic.id)
-                                && entry.topic().equals(topic.name)
-                                && entry.partitions() == topic.ledgers.size()
-                                && (entry.localBytes() + entry.remoteBytes() > 0
-                                        || !topic.hasRequiredRecords()
-                                        || state.hadDiskFault(topic.keptSince));
-        if (listed.stream().noneMatch(describesIt)) {
+        var entry = listed.stream().filter(it -> it.topicId().equals(topic.id)).findFirst();
+        if (entry.filter(it -> describes(it, topic)).isEmpty()) {
             wrong.add("%s was deleted, but the list is %s".formatted(topic, listed));
+            return;
         }
         Ran why = state.cluster.mlog(UserState.LIMIT, "why", "topic", topic.name);
-        if (!(why.out() + why.err()).contains("mlog topic undelete")
-                && !state.hadDiskFault(topic.keptSince)) {
-            wrong.add("mlog why does not offer to undelete %s: %s".formatted(topic, why));
+        String text = why.out() + why.err();
+        boolean onlyEntry = listed.stream().filter(it -> it.topic().equals(topic.name)).count() == 1;
+        if (onlyEntry && text.contains("is kept until") != (entry.get().incompletePartitions() == 0)) {
+            wrong.add("the list has %s, but mlog why says: %s".formatted(entry.get(), text));
         }
+    }
+
+    private boolean describes(ListDeletedTopics.Entry entry, UserTopic topic) {
+        boolean complete =
+                entry.incompletePartitions() == 0
+                        && (entry.localBytes() + entry.remoteBytes() > 0 || !topic.hasRequiredRecords());
+        return entry.topic().equals(topic.name)
+                && entry.partitions() == topic.ledgers.size()
+                && (complete || (state.hadDiskFault(topic.deletedAt) && !entry.problem().isEmpty()));
     }
 
     /** With all brokers healthy, no finding may name a problem or a loss of the user's records. */

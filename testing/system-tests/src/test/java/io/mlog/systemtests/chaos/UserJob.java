@@ -77,6 +77,7 @@ final class UserJob implements Job {
                         1,
                         topic -> topic.shortened && !replicaAtRisk,
                         deletions::rescue),
+                onLive("reclaim a name", 2, topic -> topic.formerName.isPresent() && !replicaAtRisk, deletions::reclaimName),
                 onLive("compact", 1, topic -> !topic.isCompacted(), changes::compact),
                 onLive("delete records", 1, unlimited, changes::deleteRecords),
                 onLive("tier", 1, _ -> state.hasStore, changes::tier),

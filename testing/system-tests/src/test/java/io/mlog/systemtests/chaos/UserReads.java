@@ -48,7 +48,7 @@ record UserReads(UserState state, UserWrites writes) {
 
     /** Throws {@link WrongResponse} if an older state could explain every violation. */
     boolean require(UserTopic topic, List<Read> reads, Removal required) {
-        topic.expire(state.nowMs());
+        topic.expire(state);
         for (int partition = 0; partition < reads.size(); partition++) {
             List<Violation> found =
                     topic.ledgers.get(partition).check(reads.get(partition), required);
@@ -161,7 +161,7 @@ record UserReads(UserState state, UserWrites writes) {
     }
 
     private List<Sent> undelivered(UserTopic topic) {
-        topic.expire(state.nowMs());
+        topic.expire(state);
         return topic.ledgers.stream()
                 .flatMap(ledger -> ledger.required().stream())
                 .filter(sent -> !sent.delivered)

@@ -6,6 +6,7 @@ import io.mlog.systemtests.chaos.Ledger.Sent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -24,8 +25,13 @@ final class UserTopic {
     /** The share group that reads it. */
     Optional<String> queue = Optional.empty();
 
-    /** The value of {@link UserState#diskFaults} when the cluster began to keep its data. */
-    long keptSince;
+    /** The name that it had before it was undeleted under another one. */
+    Optional<String> formerName = Optional.empty();
+
+    // The values of UserState.diskFaults at these events.
+    long deletedAt;
+    long shortenedAt;
+    OptionalLong returnedAt = OptionalLong.empty();
 
     UserTopic(String name, TopicId id, int partitions) {
         this.name = name;
@@ -63,9 +69,12 @@ final class UserTopic {
         return retentionMs >= 0 || retentionBytes >= 0;
     }
 
-    /** Notes what retention may have removed up to now. */
-    void expire(long nowMs) {
-        long beforeMs = retentionMs < 0 ? Long.MIN_VALUE : nowMs - retentionMs;
+    /** Notes what retention may have removed up to now. It spares a topic that has returned. */
+    void expire(UserState state) {
+        if (returnedAt.isPresent() && !state.hadDiskFault(returnedAt.getAsLong())) {
+            return;
+        }
+        long beforeMs = retentionMs < 0 ? Long.MIN_VALUE : state.nowMs() - retentionMs;
         Removal how = shortened ? Removal.KEPT : Removal.POSSIBLE;
         ledgers.forEach(ledger -> ledger.expire(beforeMs, retentionBytes, how));
     }

@@ -181,7 +181,12 @@ final class UserWrites implements AutoCloseable {
         }
     }
 
-    /** The next write starts a new producer. End the transaction first. */
+    /** Commits the open transaction. The next write starts a new producer. */
+    void restart() {
+        endTransaction(true);
+        close();
+    }
+
     @Override
     public void close() {
         closePlain();
