@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * The fields of the {@link KeptImage} and of its steps, from metadata version 12 on. The image is
- * three maps by topic ID, and a fourth from version 13 on. A step and a cause begin with a byte for
+ * three maps by topic ID, and two more from version 13 on. A step and a cause begin with a byte for
  * their kind.
  */
 final class KeptFields {
