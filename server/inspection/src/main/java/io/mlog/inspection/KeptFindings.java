@@ -201,8 +201,8 @@ final class KeptFindings {
                     files.filter(KeptHoldings::isComplete).isPresent()
                             ? "A topic named %s was deleted, and is kept until %s.%s To bring it back, run %s."
                                     .formatted(name, until, problem(files), command)
-                            : "A topic named %s was deleted.%s To bring back what remains, run %s before %s."
-                                    .formatted(name, problem(files), command, until);
+                            : "A topic named %s was deleted.%s To bring back what remains before %s, run %s."
+                                    .formatted(name, problem(files), until, command);
             case KeptTopic.Retention _ ->
                     "The retention of %s was shortened, and the records that this removes are kept until %s, unless a disk needs their space.%s If that was a mistake, correct the retention, and then run %s."
                             .formatted(

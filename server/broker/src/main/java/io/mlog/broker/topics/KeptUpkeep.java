@@ -9,6 +9,7 @@ import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLimits;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
@@ -131,7 +132,11 @@ public final class KeptUpkeep implements Feature {
         if (!ids.isEmpty()) {
             LOG.warn(
                     "the disk is full, so retention applies again to these undeleted or restored topics: {}",
-                    ids.stream().limit(MAX_NAMED).map(image.topicNames()::get).toList());
+                    ids.stream()
+                            .limit(MAX_NAMED)
+                            .flatMap(id -> image.topic(id).stream())
+                            .map(TopicImage::name)
+                            .toList());
             var _ =
                     broker.log()
                             .submit(
