@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.chaos.Schedule.Pace;
 import io.mlog.systemtests.faults.FaultyCluster;
-import io.mlog.systemtests.faults.FaultyDisk;
-import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.CpuHeavy;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaSink;
@@ -15,19 +13,12 @@ import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.history.Trend;
 import io.mlog.systemtests.history.Violation;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -151,7 +142,8 @@ class ChaosTest {
     /** Injects the faults, and returns any growth in the brokers' use of resources. */
     private static List<Violation> play(
             long seed, Clusters clusters, ChaosRun run, Duration duration) throws Exception {
-        Predicate<Fault> possible = ChaosOptions.possible(clusters.main(), CI_FAULTS).and(fault -> !fault.needsUser());
+        Predicate<Fault> possible =
+                ChaosOptions.possible(clusters.main(), CI_FAULTS).and(fault -> !fault.needsUser());
         Schedule schedule = new Schedule(seed, PACE, possible);
         BooleanSupplier unfinished = () -> run.isBefore(duration) || run.hasUnfinishedJobs();
         ResourceWatch standby =

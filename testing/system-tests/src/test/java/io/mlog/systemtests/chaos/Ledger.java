@@ -184,11 +184,10 @@ final class Ledger {
             matching(sent -> !sent.outcome.aborted)
                     .forEach(sent -> latest.put(sent.key, sent.position));
         }
-        return matching(
-                sent ->
-                        sent.offset >= 0
-                                && sent.removal.compareTo(atMost) <= 0
-                                && sent.position >= latest.getOrDefault(sent.key, 0));
+        return matching(sent ->
+                sent.offset >= 0
+                        && sent.removal.compareTo(atMost) <= 0
+                        && sent.position >= latest.getOrDefault(sent.key, 0));
     }
 
     List<Sent> matching(Predicate<Sent> condition) {

@@ -30,12 +30,11 @@ enum Milestone {
             }
             cluster.startAgain(added);
             cluster.awaitConverged();
-            user.alone(
-                    () -> {
-                        user.writes.restart();
-                        user.state.reconnect();
-                        user.awaitReplicas();
-                    });
+            user.alone(() -> {
+                user.writes.restart();
+                user.state.reconnect();
+                user.awaitReplicas();
+            });
         }
     },
 

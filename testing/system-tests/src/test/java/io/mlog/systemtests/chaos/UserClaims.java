@@ -9,7 +9,6 @@ import io.mlog.systemtests.harness.Ran;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -52,8 +51,10 @@ record UserClaims(UserState state) {
         }
         Ran why = state.cluster.mlog(UserState.LIMIT, "why", "topic", topic.name);
         String text = why.out() + why.err();
-        boolean onlyEntry = listed.stream().filter(it -> it.topic().equals(topic.name)).count() == 1;
-        if (onlyEntry && text.contains("is kept until") != (entry.get().incompletePartitions() == 0)) {
+        boolean onlyEntry =
+                listed.stream().filter(it -> it.topic().equals(topic.name)).count() == 1;
+        if (onlyEntry
+                && text.contains("is kept until") != (entry.get().incompletePartitions() == 0)) {
             wrong.add("the list has %s, but mlog why says: %s".formatted(entry.get(), text));
         }
     }
@@ -61,10 +62,12 @@ record UserClaims(UserState state) {
     private boolean describes(ListDeletedTopics.Entry entry, UserTopic topic) {
         boolean complete =
                 entry.incompletePartitions() == 0
-                        && (entry.localBytes() + entry.remoteBytes() > 0 || !topic.hasRequiredRecords());
+                        && (entry.localBytes() + entry.remoteBytes() > 0
+                                || !topic.hasRequiredRecords());
         return entry.topic().equals(topic.name)
                 && entry.partitions() == topic.ledgers.size()
-                && (complete || (state.hadDiskFault(topic.deletedAt) && !entry.problem().isEmpty()));
+                && (complete
+                        || (state.hadDiskFault(topic.deletedAt) && !entry.problem().isEmpty()));
     }
 
     /** With all brokers healthy, no finding may name a problem or a loss of the user's records. */

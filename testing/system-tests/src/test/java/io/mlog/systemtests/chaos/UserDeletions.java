@@ -52,7 +52,9 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
     /** Everything must come back, unless a disk fault explains a loss and the plan names it. */
     void undelete(UserTopic topic) {
         long before = state.diskFaults.get();
-        var listed = state.retry("the entry of " + topic, () -> entry(it -> it.topicId().equals(topic.id)));
+        var listed =
+                state.retry(
+                        "the entry of " + topic, () -> entry(it -> it.topicId().equals(topic.id)));
         UndeleteTopic.Response result = bringBack(listed, Optional.empty());
         if (!result.newName().equals(topic.name)) {
             // Kafka's producer fails while it knows two names for one topic ID.
@@ -70,7 +72,9 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
             discard(topic);
             return;
         }
-        assertThat(result.warnings()).as("the undeletion of %s", topic).noneMatch(UserDeletions::isLoss);
+        assertThat(result.warnings())
+                .as("the undeletion of %s", topic)
+                .noneMatch(UserDeletions::isLoss);
         topic.returnedAt = OptionalLong.of(before);
         reads.verify(topic);
     }
@@ -102,7 +106,10 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
     void rescue(UserTopic topic) {
         writes.endTransaction(true);
         changes.removeRetentionLimit(topic);
-        var listed = state.retry("the kept records of " + topic, () -> entry(it -> it.sourceId().equals(Optional.of(topic.id))));
+        var listed =
+                state.retry(
+                        "the kept records of " + topic,
+                        () -> entry(it -> it.sourceId().equals(Optional.of(topic.id))));
         TopicId id = listed.topicId();
         String name = "rescued-" + state.next();
         UndeleteTopic.Response result = bringBack(listed, Optional.of(name));
@@ -132,7 +139,8 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
     }
 
     /** Returns the accepted plan. Like a careful user, it waits for brokers that may have data. */
-    private UndeleteTopic.Response bringBack(ListDeletedTopics.Entry entry, Optional<String> newName) {
+    private UndeleteTopic.Response bringBack(
+            ListDeletedTopics.Entry entry, Optional<String> newName) {
         String name = entry.topic();
         UndeleteTopic.Response[] accepted = new UndeleteTopic.Response[1];
         state.retry(
@@ -141,7 +149,8 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
                     var topics = state.mlog.deletedTopics();
                     var plan = topics.planUndelete(name, Optional.of(entry.topicId()), newName);
                     if (!plan.done()) {
-                        if (plan.warnings().stream().anyMatch(text -> text.contains("no response"))) {
+                        if (plan.warnings().stream()
+                                .anyMatch(text -> text.contains("no response"))) {
                             throw new IllegalStateException(plan.toString());
                         }
                         accepted[0] = plan;
@@ -162,6 +171,7 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
     }
 
     private static boolean isLoss(String warning) {
-        return Stream.of("not come back", "may be missing", "intact copy").anyMatch(warning::contains);
+        return Stream.of("not come back", "may be missing", "intact copy")
+                .anyMatch(warning::contains);
     }
 }

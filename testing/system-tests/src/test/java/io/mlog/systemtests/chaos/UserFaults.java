@@ -37,34 +37,35 @@ record UserFaults(Stage stage, UserJob user) {
 
     /** Other replicas prevent a loss. Without them, {@code mlog why} must name it. */
     void loseDirectory(Step step, Target target) {
-        user.alone(
-                () -> {
-                    FaultyCluster cluster = stage.cluster();
-                    UserState state = user.state;
-                    user.awaitReplicas();
-                    UserTopic topic = state.pick(state.live, _ -> true).orElseThrow();
-                    int node = stage.resolve(target);
-                    String partition = topic.name + "-0";
-                    stage.begin(step, "node-%d starts without %s".formatted(node, partition));
-                    cluster.stop(node);
-                    Path dataDir = cluster.node(node).dataDir();
-                    if (Files.exists(dataDir.resolve(partition))) {
-                        Folders.delete(dataDir.resolve(partition));
-                    }
-                    state.diskFaults.addAndGet(2);
-                    cluster.startAgain(List.of(node));
-                    cluster.awaitConverged();
-                    if (cluster.nodes().size() == 1 && isReportedAsLost(partition)) {
-                        stage.tell("mlog why names the loss");
-                        topic.ledgers.getFirst().all().forEach(sent -> sent.remove(Removal.POSSIBLE));
-                        Files.delete(dataDir.resolve("lost-records.txt"));
-                    }
-                    user.reads.verify(topic);
-                });
+        user.alone(() -> {
+            FaultyCluster cluster = stage.cluster();
+            UserState state = user.state;
+            user.awaitReplicas();
+            UserTopic topic = state.pick(state.live, _ -> true).orElseThrow();
+            int node = stage.resolve(target);
+            String partition = topic.name + "-0";
+            stage.begin(step, "node-%d starts without %s".formatted(node, partition));
+            cluster.stop(node);
+            Path dataDir = cluster.node(node).dataDir();
+            if (Files.exists(dataDir.resolve(partition))) {
+                Folders.delete(dataDir.resolve(partition));
+            }
+            state.diskFaults.addAndGet(2);
+            cluster.startAgain(List.of(node));
+            cluster.awaitConverged();
+            if (cluster.nodes().size() == 1 && isReportedAsLost(partition)) {
+                stage.tell("mlog why names the loss");
+                topic.ledgers.getFirst().all().forEach(sent -> sent.remove(Removal.POSSIBLE));
+                Files.delete(dataDir.resolve("lost-records.txt"));
+            }
+            user.reads.verify(topic);
+        });
     }
 
     private boolean isReportedAsLost(String partition) {
-        return user.state.retry("mlog why", () -> user.state.mlog.inspect().survey())
+        return user
+                .state
+                .retry("mlog why", () -> user.state.mlog.inspect().survey())
                 .findings()
                 .stream()
                 .anyMatch(finding ->
@@ -74,27 +75,25 @@ record UserFaults(Stage stage, UserJob user) {
 
     /** Two replicas are intact, so everything must come back. */
     void loseKeptSegment(Step step, boolean first) {
-        user.alone(
-                () -> {
-                    UserTopic topic = user.createTopic();
-                    while (topic.ledgers.getFirst().required().size() < RECORDS_TO_LOSE) {
-                        user.writes.write(topic);
-                    }
-                    user.awaitReplicas();
-                    FaultyCluster cluster = stage.cluster();
-                    int leader =
-                            stage.whoever(
-                                    "leads " + topic.name,
-                                    node -> cluster.view().leader(node, topic.name, 0));
-                    stage.begin(step, "node-%d loses a segment of %s".formatted(leader, topic));
-                    user.deletions.delete(topic);
-                    UUID id =
-                            new UUID(topic.id.mostSignificantBits(), topic.id.leastSignificantBits());
-                    Path kept = cluster.node(leader).dataDir().resolve(id + "-0.kept");
-                    List<Path> segments = user.state.retry("the kept files", () -> segments(kept));
-                    Files.delete(segments.get(first ? 0 : segments.size() / 2));
-                    user.deletions.undelete(topic);
-                });
+        user.alone(() -> {
+            UserTopic topic = user.createTopic();
+            while (topic.ledgers.getFirst().required().size() < RECORDS_TO_LOSE) {
+                user.writes.write(topic);
+            }
+            user.awaitReplicas();
+            FaultyCluster cluster = stage.cluster();
+            int leader =
+                    stage.whoever(
+                            "leads " + topic.name,
+                            node -> cluster.view().leader(node, topic.name, 0));
+            stage.begin(step, "node-%d loses a segment of %s".formatted(leader, topic));
+            user.deletions.delete(topic);
+            UUID id = new UUID(topic.id.mostSignificantBits(), topic.id.leastSignificantBits());
+            Path kept = cluster.node(leader).dataDir().resolve(id + "-0.kept");
+            List<Path> segments = user.state.retry("the kept files", () -> segments(kept));
+            Files.delete(segments.get(first ? 0 : segments.size() / 2));
+            user.deletions.undelete(topic);
+        });
     }
 
     private static List<Path> segments(Path directory) throws IOException {

@@ -58,8 +58,16 @@ final class UserJob implements Job {
         return List.of(
                 onLive("write", 20, any, writes::write),
                 onLive("write in a transaction", 16, any, writes::writeInTransaction),
-                onLive("commit", 4, _ -> writes.isInTransaction(), _ -> writes.endTransaction(true)),
-                onLive("abort", 2, _ -> writes.isInTransaction(), _ -> writes.endTransaction(false)),
+                onLive(
+                        "commit",
+                        4,
+                        _ -> writes.isInTransaction(),
+                        _ -> writes.endTransaction(true)),
+                onLive(
+                        "abort",
+                        2,
+                        _ -> writes.isInTransaction(),
+                        _ -> writes.endTransaction(false)),
                 onLive("read", 6, any, reads::verify),
                 onLive("consume", 3, any, reads::consume),
                 onLive("reset a group", 2, unlimited, reads::resetGroup),
@@ -77,7 +85,11 @@ final class UserJob implements Job {
                         1,
                         topic -> topic.shortened && !replicaAtRisk,
                         deletions::rescue),
-                onLive("reclaim a name", 2, topic -> topic.formerName.isPresent() && !replicaAtRisk, deletions::reclaimName),
+                onLive(
+                        "reclaim a name",
+                        2,
+                        topic -> topic.formerName.isPresent() && !replicaAtRisk,
+                        deletions::reclaimName),
                 onLive("compact", 1, topic -> !topic.isCompacted(), changes::compact),
                 onLive("delete records", 1, unlimited, changes::deleteRecords),
                 onLive("tier", 1, _ -> state.hasStore, changes::tier),
@@ -219,18 +231,17 @@ final class UserJob implements Job {
     /** Also brings back everything that is kept, and lets the groups and queues finish. */
     @Override
     public List<Violation> judge(Duration limit) {
-        alone(
-                () -> {
-                    List.copyOf(state.deleted).forEach(deletions::undelete);
-                    checkEverything();
-                    for (UserTopic topic : state.live) {
-                        reads.consume(topic);
-                        topic.queue.ifPresent(_ -> reads.work(topic));
-                        if (topic.shortened) {
-                            deletions.rescue(topic);
-                        }
-                    }
-                });
+        alone(() -> {
+            List.copyOf(state.deleted).forEach(deletions::undelete);
+            checkEverything();
+            for (UserTopic topic : state.live) {
+                reads.consume(topic);
+                topic.queue.ifPresent(_ -> reads.work(topic));
+                if (topic.shortened) {
+                    deletions.rescue(topic);
+                }
+            }
+        });
         return List.of();
     }
 

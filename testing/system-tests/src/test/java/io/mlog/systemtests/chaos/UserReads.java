@@ -80,9 +80,8 @@ record UserReads(UserState state, UserWrites writes) {
                         return true;
                     }
                 });
-        ends.forEach(
-                (partition, end) ->
-                        topic.ledgers.get(partition.partition()).committed = end.offset());
+        ends.forEach((partition, end) ->
+                topic.ledgers.get(partition.partition()).committed = end.offset());
     }
 
     private Map<TopicPartition, OffsetAndMetadata> readAsGroup(UserTopic topic) throws Exception {
@@ -150,7 +149,10 @@ record UserReads(UserState state, UserWrites writes) {
                             }
                             for (var job : worker.poll(POLL)) {
                                 long id = UserWrites.idOf(job.value());
-                                assertThat(topic.ledgers.get(job.partition()).deliver(job.offset(), id))
+                                assertThat(
+                                                topic.ledgers
+                                                        .get(job.partition())
+                                                        .deliver(job.offset(), id))
                                         .as("the queue of %s", topic)
                                         .isEmpty();
                             }
@@ -212,13 +214,18 @@ record UserReads(UserState state, UserWrites writes) {
         return KafkaClients.consumer(
                 addresses(),
                 Map.of(
-                        "group.id", GROUP,
-                        "enable.auto.commit", false,
-                        "auto.offset.reset", "earliest",
-                        "allow.auto.create.topics", false,
-                        "fetch.max.wait.ms", 10,
+                        "group.id",
+                        GROUP,
+                        "enable.auto.commit",
+                        false,
+                        "auto.offset.reset",
+                        "earliest",
+                        "allow.auto.create.topics",
+                        false,
+                        "fetch.max.wait.ms",
+                        10,
                         "isolation.level",
-                                writes.isInTransaction() ? "read_uncommitted" : "read_committed"));
+                        writes.isInTransaction() ? "read_uncommitted" : "read_committed"));
     }
 
     private String addresses() {

@@ -123,7 +123,8 @@ final class UserState implements AutoCloseable {
     }
 
     void log(String format, Object... values) {
-        System.out.printf("  user: %s %s%n", Instant.ofEpochMilli(nowMs()), format.formatted(values));
+        System.out.printf(
+                "  user: %s %s%n", Instant.ofEpochMilli(nowMs()), format.formatted(values));
     }
 
     static TopicId idOf(Uuid id) {

@@ -47,7 +47,7 @@ public final class FaultyCluster implements AutoCloseable {
     private FaultyCluster(List<NodeDisk> disks, ClusterProcesses processes) {
         this.disks = disks;
         this.processes = processes;
-        this.network = 
+        this.network =
                 new FaultyNetwork(
                         Math.max(disks.size(), processes.size()), new SocketOwners(this::pids));
         nodes().forEach(this::connect);

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A topic with up to three replicas that is written and read while things go wrong, everything that was
- * told is kept, and judged in the end. Any number of these on one cluster. One thread.
+ * A topic with up to three replicas that is written and read while things go wrong, everything that
+ * was told is kept, and judged in the end. Any number of these on one cluster. One thread.
  */
 public final class ObservedTopic implements AutoCloseable {
     private static final int REPLICAS = 3;
