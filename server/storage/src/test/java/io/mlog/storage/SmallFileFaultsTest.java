@@ -29,7 +29,7 @@ final class SmallFileFaultsTest {
     private static final Path STATE = JournaledDisk.JOURNAL.resolve("state");
     private static final Path LIST = Disk.ROOT.resolve(DeferredLogs.FILE);
 
-    private enum Stop {
+    enum Stop {
         POWER,
         KILL,
         CLEAN
