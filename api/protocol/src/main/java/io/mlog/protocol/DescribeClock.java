@@ -21,7 +21,8 @@ public final class DescribeClock {
      * The reading.
      *
      * @param timeMs in ms since the epoch
-     * @param trustedMs the time that the broker trusts, which ignores a recent stop or jump
+     * @param trustedMs the time that the broker trusts, which ignores a recent stop or jump; -1
+     *     while a broker with a new data directory has not learned it from its peers
      */
     public record Response(int brokerId, long timeMs, @OmitDefault long trustedMs)
             implements RpcResponse {}

@@ -2,6 +2,7 @@ package io.mlog.core.clock;
 
 import java.util.Collection;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All known clocks can be wrong together, so the confirmed time is also limited to the {@link
  * TrustedTime}, and data is dated without a step back that is not trusted yet. The trusted time
  * observes the majority's clock, or the own one if no majority decides. A peer that already trusts
- * a time confirms it, so a broker that returns to a running cluster waits for nothing.
+ * a time confirms it, so a broker that returns to a running cluster waits for nothing. A broker
+ * without a stored time has no evidence: it confirms nothing, and takes the time of its peers.
  *
  * <p>Clocks are kept as offsets from this broker's monotonic clock, {@code uptimeMs}. A reading of
  * a peer therefore stays usable while that peer is offline, and a jump of the own clock is noticed
@@ -31,16 +33,25 @@ public final class ClockAgreement {
     /** Clocks that differ by no more than this agree. */
     public static final long TOLERANCE_MS = 5 * 60_000;
 
+    /** Replaces the trusted time of a broker that has no evidence for one yet. */
+    public static final long NO_EVIDENCE = Long.MIN_VALUE;
+
+    /** How long a broker without a stored time waits for silent peers that may have one. */
+    static final long EVIDENCE_WAIT_MS = 5 * 60_000;
+
     /** In ascending order. */
     private final long[] peerOffsetsMs;
 
-    /** The times that the peers trust. */
+    /** The times that the peers trust, in ascending order. */
     private final long[] peerTrustedMs;
 
     /** How many clocks, including the own one, confirm a time; 1 for a broker without peers. */
     private final int quorum;
 
     private final TrustedTime trusted;
+
+    /** While the trusted time is only the own clock, the uptime at which it counts anyway. */
+    private final OptionalLong provisionalUntilMs;
 
     /** Null until the broker has dated data by a clock that may be slow. */
     private final @Nullable Slow slow;
@@ -78,7 +89,7 @@ public final class ClockAgreement {
      * The times that a peer has reported, each minus the uptime at that moment.
      *
      * @param clockMs its system clock
-     * @param trustedMs its {@link #trustedMs}
+     * @param trustedMs its {@link #trustedMs}, or {@link #NO_EVIDENCE}
      */
     public record Peer(long clockMs, long trustedMs) {}
 
@@ -87,11 +98,13 @@ public final class ClockAgreement {
             long[] peerTrustedMs,
             int quorum,
             TrustedTime trusted,
+            OptionalLong provisionalUntilMs,
             @Nullable Slow slow) {
         this.peerOffsetsMs = peerOffsetsMs;
         this.peerTrustedMs = peerTrustedMs;
         this.quorum = quorum;
         this.trusted = trusted;
+        this.provisionalUntilMs = provisionalUntilMs;
         this.slow = slow;
     }
 
@@ -105,7 +118,11 @@ public final class ClockAgreement {
         TrustedTime trusted =
                 stored.map(time -> time.resumed(offsetMs, uptimeMs))
                         .orElse(TrustedTime.of(offsetMs));
-        return new ClockAgreement(new long[0], new long[0], 2, trusted, null);
+        OptionalLong provisionalUntilMs =
+                stored.isPresent()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(uptimeMs + EVIDENCE_WAIT_MS);
+        return new ClockAgreement(new long[0], new long[0], 2, trusted, provisionalUntilMs, null);
     }
 
     /**
@@ -119,14 +136,39 @@ public final class ClockAgreement {
         int majority = (known + silentPeers) / 2 + 1;
         // A broker that joins a single one and never responds must not pause its deletions.
         boolean alone = known == 1 && (silentPeers == 0 || isAlone());
+        long[] peerTimes =
+                peers.stream()
+                        .mapToLong(Peer::trustedMs)
+                        .filter(time -> time != NO_EVIDENCE)
+                        .sorted()
+                        .toArray();
+        boolean waits =
+                peerTimes.length == 0
+                        && silentPeers > 0
+                        && uptimeMs < provisionalUntilMs.orElse(uptimeMs);
         ClockAgreement read =
                 new ClockAgreement(
                         peers.stream().mapToLong(Peer::clockMs).sorted().toArray(),
-                        peers.stream().mapToLong(Peer::trustedMs).sorted().toArray(),
+                        peerTimes,
                         alone ? 1 : Math.max(2, Math.min(majority, known)),
-                        trusted,
+                        inherited(peerTimes, wallMs - uptimeMs, uptimeMs),
+                        waits ? provisionalUntilMs : OptionalLong.empty(),
                         slow);
         return read.with(read.observe(wallMs, uptimeMs), slow).notingSlow(wallMs, uptimeMs);
+    }
+
+    /** A broker without a stored time continues as if it had stored the latest of its peers'. */
+    private TrustedTime inherited(long[] peerTimes, long offsetMs, long uptimeMs) {
+        if (hasEvidence() || peerTimes.length == 0) {
+            return trusted;
+        }
+        long latestMs = Math.min(offsetMs, peerTimes[peerTimes.length - 1]);
+        return TrustedTime.of(uptimeMs + latestMs).resumed(offsetMs, uptimeMs);
+    }
+
+    /** Whether the trusted time may be stored, and may confirm the time of a peer. */
+    public boolean hasEvidence() {
+        return provisionalUntilMs.isEmpty();
     }
 
     /** The state to store for the next incarnation. */
@@ -162,7 +204,8 @@ public final class ClockAgreement {
     }
 
     private ClockAgreement with(TrustedTime nextTrusted, @Nullable Slow nextSlow) {
-        return new ClockAgreement(peerOffsetsMs, peerTrustedMs, quorum, nextTrusted, nextSlow);
+        return new ClockAgreement(
+                peerOffsetsMs, peerTrustedMs, quorum, nextTrusted, provisionalUntilMs, nextSlow);
     }
 
     private ClockAgreement notingSlow(long wallMs, long uptimeMs) {

@@ -196,6 +196,44 @@ class TrustedTimeTest {
         assertThat(agreement.trustedMs(uptimeMs)).isEqualTo(trueMs);
     }
 
+    @Test
+    void aBrokerWithANewDiskTakesTheGapOfItsPeers() {
+        agreement = ClockAgreement.start(wallMs(), uptimeMs, Optional.empty());
+
+        agreement = agreement.next(wallMs(), uptimeMs, List.of(newPeer()), 1);
+        assertThat(agreement.hasEvidence()).isFalse();
+
+        read(newPeer(), peer(0, -YEAR_MS));
+        assertThat(agreement.hasEvidence()).isTrue();
+        assertThat(deletionMs()).isEqualTo(trueMs - YEAR_MS);
+
+        read(peer(0, 0), peer(0, 0));
+        assertThat(deletionMs()).isEqualTo(trueMs);
+    }
+
+    @Test
+    void aBrokerWithANewDiskConfirmsNoStop() {
+        restartAfter(YEAR_MS);
+
+        read(newPeer(), newPeer());
+
+        assertThat(deletionMs()).isEqualTo(trueMs - YEAR_MS);
+    }
+
+    @Test
+    void theBrokersOfANewClusterTrustTheirClocksEvenIfOneStaysSilent() {
+        agreement = ClockAgreement.start(wallMs(), uptimeMs, Optional.empty());
+        ClockAgreement allResponded = agreement.next(wallMs(), uptimeMs, List.of(newPeer()), 0);
+        pass(ClockAgreement.EVIDENCE_WAIT_MS);
+        ClockAgreement waited = agreement.next(wallMs(), uptimeMs, List.of(newPeer()), 1);
+
+        assertThat(List.of(allResponded, waited)).allMatch(ClockAgreement::hasEvidence);
+    }
+
+    private Peer newPeer() {
+        return new Peer(trueMs - uptimeMs, ClockAgreement.NO_EVIDENCE);
+    }
+
     private Peer peer(long clockErrorMs, long trustedErrorMs) {
         return new Peer(trueMs - uptimeMs + clockErrorMs, trueMs - uptimeMs + trustedErrorMs);
     }

@@ -140,14 +140,16 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
         return Instant.ofEpochMilli(millis());
     }
 
-    /** The time that this broker confirms to the others. */
+    /** The time that this broker confirms to the others; -1 while it has no evidence. */
     public long trustedMs() {
-        return agreement.trustedMs(timer.nowMs());
+        ClockAgreement now = agreement;
+        return now.hasEvidence() ? now.trustedMs(timer.nowMs()) : -1;
     }
 
-    /** The state to store for the next incarnation. */
-    public TrustedTime saved() {
-        return agreement.saved(timer.nowMs());
+    /** The state to store for the next incarnation; empty while it has no evidence. */
+    public Optional<TrustedTime> saved() {
+        ClockAgreement now = agreement;
+        return now.hasEvidence() ? Optional.of(now.saved(timer.nowMs())) : Optional.empty();
     }
 
     /** Checks the own clock, and queries the peers whose readings are due. */
@@ -200,7 +202,10 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
             // A broker of 0.4.0 reports no trusted time, and deletes by its clock.
             long trustedMs = response.trustedMs() == 0 ? response.timeMs() : response.trustedMs();
             long nowMs = timer.nowMs();
-            Peer times = new Peer(response.timeMs() - nowMs, trustedMs - nowMs);
+            Peer times =
+                    new Peer(
+                            response.timeMs() - nowMs,
+                            trustedMs < 0 ? ClockAgreement.NO_EVIDENCE : trustedMs - nowMs);
             readings.put(peer.id(), new Reading(peer.bootEpoch(), times, nowMs));
         } else if (failure != null
                 && MlogException.causeOf(failure) instanceof MlogException error

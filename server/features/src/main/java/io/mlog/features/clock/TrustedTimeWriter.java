@@ -24,7 +24,7 @@ public final class TrustedTimeWriter implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(TrustedTimeWriter.class);
 
     private final DataDirectory directory;
-    private final Supplier<TrustedTime> state;
+    private final Supplier<Optional<TrustedTime>> state;
     private final Timer timer;
     private final Executor writer;
     private long dueMs = Long.MIN_VALUE;
@@ -35,11 +35,14 @@ public final class TrustedTimeWriter implements Feature {
     /**
      * Writes nothing before the first {@link #tick}.
      *
-     * @param state returns the saved form
+     * @param state returns the saved form, or nothing while there is none
      * @param writer may block
      */
     public TrustedTimeWriter(
-            DataDirectory directory, Supplier<TrustedTime> state, Timer timer, Executor writer) {
+            DataDirectory directory,
+            Supplier<Optional<TrustedTime>> state,
+            Timer timer,
+            Executor writer) {
         this.directory = directory;
         this.state = state;
         this.timer = timer;
@@ -53,7 +56,7 @@ public final class TrustedTimeWriter implements Feature {
 
     /** Starts a write if one is due. Does not block. */
     public void tick() {
-        int steps = state.get().steps().size();
+        int steps = state.get().map(time -> time.steps().size()).orElse(-1);
         if (timer.nowMs() >= dueMs || steps != writtenSteps) {
             dueMs = timer.nowMs() + TrustedTime.SAVE_INTERVAL_MS;
             writtenSteps = steps;
@@ -62,11 +65,12 @@ public final class TrustedTimeWriter implements Feature {
     }
 
     private synchronized void write() {
-        if (closed) {
+        Optional<TrustedTime> time = state.get();
+        if (closed || time.isEmpty()) {
             return;
         }
         try {
-            toFile(state.get()).write(directory.files(), directory.root());
+            toFile(time.get()).write(directory.files(), directory.root());
             failed = false;
         } catch (IOException e) {
             if (!failed) {

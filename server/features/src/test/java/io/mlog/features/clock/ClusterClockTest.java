@@ -197,6 +197,33 @@ class ClusterClockTest {
         assertThat(findings(clock)).isEmpty();
     }
 
+    @Test
+    void aBrokerWithANewDiskNeitherConfirmsNorStoresItsClockBeforeItKnowsItsPeers() {
+        peersTrustedMs = time.millis();
+        time.pass(9 * DAY_MS);
+        ClusterClock clock = firstOf(3);
+        assertThat(clock.trustedMs()).isEqualTo(-1);
+        assertThat(clock.saved()).isEmpty();
+
+        pass(clock, 0);
+
+        assertThat(clock.trustedMs()).isEqualTo(peersTrustedMs);
+        assertThat(clock.saved().map(TrustedTime::trustedMs)).contains(peersTrustedMs);
+    }
+
+    @Test
+    void peersWithNewDisksConfirmNoGap() {
+        long stopMs = time.millis();
+        peersTrustedMs = -1;
+        stored = Optional.of(TrustedTime.of(stopMs));
+        time.pass(9 * DAY_MS);
+        ClusterClock clock = firstOf(3);
+
+        pass(clock, 0);
+
+        assertThat(deletionMs(clock)).isEqualTo(stopMs);
+    }
+
     private ClusterClock firstOf(int count) {
         for (int id = 1; id <= count; id++) {
             register(id, 1);

@@ -116,7 +116,7 @@ class TrustedTimeWriterTest {
     private TrustedTimeWriter writer(DataDirectory directory) {
         return new TrustedTimeWriter(
                 directory,
-                () -> state,
+                () -> Optional.of(state),
                 time,
                 write -> {
                     writes++;
