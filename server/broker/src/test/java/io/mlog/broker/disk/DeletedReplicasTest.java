@@ -191,8 +191,8 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
         append(0);
         delete();
         act();
-        for (char base : lost.toCharArray()) {
-            disk.delete(new SegmentFiles(directory.kept().path(ID), base - '0').log());
+        for (int i = 0; i < lost.length(); i++) {
+            disk.delete(new SegmentFiles(directory.kept().path(ID), lost.charAt(i) - '0').log());
         }
 
         assertThat(survey())
