@@ -31,7 +31,7 @@ final class LostEndTest extends OneOfThreeBrokers {
 
     private long incarnation = 10;
 
-    private enum Loss {
+    enum Loss {
         DIRECTORY,
         ALL_FILES,
         LAST_SEGMENT
