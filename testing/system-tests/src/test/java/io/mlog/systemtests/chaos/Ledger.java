@@ -109,19 +109,21 @@ final class Ledger {
     List<Violation> observe(long offset, long id, boolean committedOnly) {
         Sent sent = byId.get(id);
         if (sent == null) {
-            return violation(Kind.INVENTED, "offset %d has the foreign record %d", offset, id);
+            return violation(
+                    Kind.INVENTED, "offset %d has the foreign record %d".formatted(offset, id));
         }
         if (sent.offset >= 0 && sent.offset != offset) {
-            return violation(Kind.DUPLICATE, "%s is also at offset %d", sent, offset);
+            return violation(Kind.DUPLICATE, "%s is also at offset %d".formatted(sent, offset));
         }
         Sent former = byOffset.putIfAbsent(offset, sent);
         if (former != null && former != sent) {
-            return violation(Kind.TWO_VALUES, "record %d has replaced %s", id, former);
+            return violation(Kind.TWO_VALUES, "record %d has replaced %s".formatted(id, former));
         }
         sent.offset = offset;
         if (committedOnly) {
             if (sent.outcome.aborted) {
-                return violation(Kind.WRONG_OUTCOME, "%s is visible, but was aborted", sent);
+                return violation(
+                        Kind.WRONG_OUTCOME, "%s is visible, but was aborted".formatted(sent));
             }
             sent.outcome.committed = true;
         }
@@ -157,19 +159,19 @@ final class Ledger {
             }
         }
         if (!missing.isEmpty()) {
-            String text = "%d committed records are missing, from %s to %s; the end is %d";
-            found.addAll(
-                    violation(
-                            Kind.LOST,
-                            text,
-                            missing.size(),
-                            missing.getFirst(),
-                            missing.getLast(),
-                            read.end()));
+            String text =
+                    "%d committed records are missing, from %s to %s; the end is %d"
+                            .formatted(
+                                    missing.size(),
+                                    missing.getFirst(),
+                                    missing.getLast(),
+                                    read.end());
+            found.add(new Violation(Kind.LOST, text));
         }
         matching(sent -> sent.removal == Removal.CERTAIN && present.contains(sent.id)).stream()
                 .findFirst()
-                .ifPresent(sent -> found.addAll(violation(Kind.INVENTED, "%s was deleted", sent)));
+                .ifPresent(sent ->
+                        found.addAll(violation(Kind.INVENTED, "%s was deleted".formatted(sent))));
         return found;
     }
 
@@ -209,7 +211,7 @@ final class Ledger {
         }
     }
 
-    private static List<Violation> violation(Kind kind, String format, Object... values) {
-        return List.of(new Violation(kind, format.formatted(values)));
+    private static List<Violation> violation(Kind kind, String text) {
+        return List.of(new Violation(kind, text));
     }
 }

@@ -107,6 +107,7 @@ record UserChanges(UserState state) {
     }
 
     void tier(UserTopic topic) {
+        topic.tiered = true;
         alter(topic, "remote.storage.enable=true --config local.retention.ms=1000");
     }
 

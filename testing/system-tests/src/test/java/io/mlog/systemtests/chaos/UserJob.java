@@ -90,7 +90,11 @@ final class UserJob implements Job {
                         2,
                         topic -> topic.formerName.isPresent() && !replicaAtRisk,
                         deletions::reclaimName),
-                onLive("compact", 1, topic -> !topic.isCompacted(), changes::compact),
+                onLive(
+                        "compact",
+                        1,
+                        topic -> !topic.isCompacted() && !topic.tiered,
+                        changes::compact),
                 onLive("delete records", 1, unlimited, changes::deleteRecords),
                 onLive("tier", 1, _ -> state.hasStore, changes::tier),
                 onLive("back up", 1, _ -> state.hasStore, _ -> backUp()),

@@ -22,6 +22,8 @@ final class UserTopic {
     /** Whether the topic had no retention limit before its present one. */
     boolean shortened;
 
+    boolean tiered;
+
     /** The share group that reads it. */
     Optional<String> queue = Optional.empty();
 
