@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.core.replication.DiskTrust.Verdict;
@@ -218,29 +219,33 @@ public final class Partition implements FetchTarget, Prefetchable {
             replica.producers().forgetDistant(replica.log().logEndOffset());
             LeaderReplica leader = new LeaderReplica(replica, view, former);
             replica.become(leader);
-            skipLostOffsets(leader);
+            Undeletion undeletion = replica.undeletion();
+            boolean lacksItsEnd = undeletion != null && undeletion.lacksItsEnd(replica.log());
+            if (lacksItsEnd) {
+                replica.log().formerEndOffset(replica.log().logEndOffset() + RemoteLog.GAP_OFFSETS);
+            }
             if (view.link() instanceof LinkView.Promoting) {
                 leader.linked().promote();
             } else if (view.link() instanceof LinkView.Writable writable
                     && writable.firstEpoch() > 0) {
                 leader.linked().abortCopiedTransactions(writable.firstEpoch());
             }
-            Undeletion undeletion = replica.undeletion();
             if (undeletion != null && view.link() instanceof LinkView.Writable) {
                 leader.linked().endKeptTransactions(undeletion);
+            }
+            // Otherwise the gap waits for the first append, because its epoch would make this log
+            // win an election against a complete one.
+            if (lacksItsEnd || !leader.hasFollowers()) {
+                skipLostOffsets(leader);
             }
         }
     }
 
     /**
-     * Keeps the consumers' positions in range. With other replicas the gap waits for the first
-     * append, because its epoch would make this log win an election against a complete one. After a
-     * failure, as on a full disk, every append tries again too.
+     * Keeps the consumers' positions in range. After a failure, as on a full disk, every append
+     * tries again too.
      */
     private void skipLostOffsets(LeaderReplica leader) {
-        if (leader.hasFollowers()) {
-            return;
-        }
         try {
             leader.skipLostOffsets();
         } catch (MlogException failure) {

@@ -54,6 +54,17 @@ public record Undeletion(
                 .map(KeptTransactions.Outcome::commit);
     }
 
+    /**
+     * Whether no member of the last ISR had kept the log, and nothing was appended since. Offsets
+     * after its end may then have been used.
+     */
+    boolean lacksItsEnd(PartitionLog log) {
+        return transactions != null
+                && log.latestEpoch() < leaderEpoch
+                && transactions.abortBelow().getOrDefault(log.topicPartition().partition(), 0)
+                        == leaderEpoch;
+    }
+
     private static boolean isBefore(long offset, int epoch, PartitionLog log) {
         return log.latestEpoch() < epoch
                 || (epoch > 0 && offset < log.endOffsetOfEpoch(epoch - 1).offset());

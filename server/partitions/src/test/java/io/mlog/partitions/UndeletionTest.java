@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.KeptTransactions;
 import io.mlog.core.metadata.image.KeptTransactions.Outcome;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.fixtures.ManualTimer;
@@ -177,6 +178,28 @@ final class UndeletionTest {
 
         assertThat(node.partition.lastStableOffset()).isEqualTo(node.logEnd());
         assertThat(readCommitted(node)).isEmpty();
+    }
+
+    @Test
+    void anIncompleteLogSkipsTheOffsetsThatItMayHaveLostOnce() {
+        node.produce(Acks.NONE, "kept");
+        var transactions = new KeptTransactions(Map.of(0, RETURNED), List.of());
+
+        restartUndeleted(RETURNED, new Undeletion(RETURNED, false, false, transactions));
+        assertThat(node.logEnd()).isEqualTo(1 + RemoteLog.GAP_OFFSETS);
+
+        restartUndeleted(RETURNED + 1, new Undeletion(RETURNED, false, false, transactions));
+        assertThat(node.logEnd()).isEqualTo(1 + RemoteLog.GAP_OFFSETS);
+    }
+
+    @Test
+    void aLogThatWasIncompleteAtAnEarlierUndeletionSkipsNoOffsets() {
+        node.produce(Acks.NONE, "kept");
+        var transactions = new KeptTransactions(Map.of(0, 1), List.of());
+
+        restartUndeleted(RETURNED, new Undeletion(RETURNED, false, false, transactions));
+
+        assertThat(node.logEnd()).isEqualTo(1);
     }
 
     @ParameterizedTest

@@ -45,7 +45,10 @@ final class ReturnText {
                     .flatMap(each -> each.missing().stream())
                     .anyMatch(range -> range.to() == ReturnPlan.UNKNOWN)) {
                 warnings.add(
-                        "The offsets of groups can be beyond the end of these partitions: check them, and reset them with 'mlog group seek'.");
+                        kept.filter(it -> image.kept().transactions().containsKey(it.id()))
+                                        .isPresent()
+                                ? "These partitions skip 2^30 offsets, so that no group skips a new record."
+                                : "The offsets of groups can be beyond the end of these partitions: check them, and reset them with 'mlog group seek'.");
             }
         } else if (plan.partitions().stream()
                 .allMatch(each -> each.offsets().from() >= each.offsets().to())) {

@@ -68,13 +68,19 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
             if (!state.hadDiskFault(before)) {
                 assertThat(listed.problem()).as("%s, which has lost records", listed).isNotEmpty();
             }
-            delete(topic);
-            discard(topic);
-            return;
+            if (topic.hasLostItsEnd) {
+                // The gap does not cover the offsets after an earlier gap.
+                delete(topic);
+                discard(topic);
+                return;
+            }
+            topic.hasLostItsEnd = true;
+            topic.records().forEach(sent -> sent.remove(Removal.POSSIBLE));
+        } else {
+            assertThat(result.warnings())
+                    .as("the undeletion of %s", topic)
+                    .noneMatch(UserDeletions::isLoss);
         }
-        assertThat(result.warnings())
-                .as("the undeletion of %s", topic)
-                .noneMatch(UserDeletions::isLoss);
         topic.returnedAt = OptionalLong.of(before);
         reads.verify(topic);
     }

@@ -49,7 +49,7 @@ final class UserJob implements Job {
         changes = new UserChanges(state);
         deletions = new UserDeletions(state, writes, reads, changes);
         operations = operations();
-        thread = new Repeater("the user", Duration.ofMillis(150), () -> alone(this::operate));
+        thread = new Repeater("the user", Duration.ofMillis(150), () -> locked(this::operate));
     }
 
     private List<Operation> operations() {
@@ -160,11 +160,15 @@ final class UserJob implements Job {
 
     /** Runs an action between two operations. */
     void alone(Executable action) {
+        locked(() -> {
+            thread.requireNoFailure();
+            action.execute();
+        });
+    }
+
+    private void locked(Executable action) {
         lock.lock();
         try {
-            if (thread != null) {
-                thread.requireNoFailure();
-            }
             action.execute();
         } catch (Throwable e) {
             throw e instanceof AssertionError error ? error : new AssertionError(e);

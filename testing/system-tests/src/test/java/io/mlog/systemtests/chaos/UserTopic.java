@@ -24,6 +24,9 @@ final class UserTopic {
 
     boolean tiered;
 
+    /** Whether an undeletion has named a loss, after which the offsets have a gap. */
+    boolean hasLostItsEnd;
+
     /** The share group that reads it. */
     Optional<String> queue = Optional.empty();
 

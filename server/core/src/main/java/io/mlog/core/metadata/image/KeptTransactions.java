@@ -15,7 +15,8 @@ import java.util.Map;
  * outcomes, and leave all other transactions to their coordinators.
  *
  * @param abortBelow by partition, a leader epoch. No coordinator ends the transactions that began
- *     in a lower epoch, so they are aborted.
+ *     in a lower epoch, so they are aborted. It is the first epoch after an undeletion exactly if
+ *     no member of the last ISR had kept the log.
  * @param outcomes oldest first. The first one that covers a transaction applies.
  */
 public record KeptTransactions(Map<Integer, Integer> abortBelow, List<Outcome> outcomes) {
