@@ -57,6 +57,7 @@ public final class BalanceSettings {
                 values.of(OFFLINE_MS),
                 values.of(SETTLE_MS),
                 values.intOf(DISK_PERCENT),
+                values.intOf(Settings.OFFSETS_REPLICAS),
                 BalancePolicy.PLAN_MS,
                 BalancePolicy.STALL_MS);
     }

@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
  */
 final class SimulatedBalancing {
     /** Short times, so that every timer expires within the faults of one run. */
-    static final BalancePolicy POLICY = new BalancePolicy(BalanceMode.ON, 500, 100, 80, 200, 1500);
+    static final BalancePolicy POLICY =
+            new BalancePolicy(BalanceMode.ON, 500, 100, 80, 1, 200, 1500);
 
     private static final long DISK_BYTES = 1_000_000;
     private static final long LEAST_REPLICA_BYTES = 50_000;

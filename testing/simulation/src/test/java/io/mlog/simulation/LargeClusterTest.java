@@ -223,7 +223,8 @@ class LargeClusterTest {
                         Set.of(),
                         Set.of(),
                         Map.of(),
-                        80);
+                        80,
+                        3);
         return measure(name, () -> BalancePlanner.plan(image(), conditions).moves());
     }
 

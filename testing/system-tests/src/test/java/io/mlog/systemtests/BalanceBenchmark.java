@@ -104,7 +104,8 @@ class BalanceBenchmark {
                         Set.of(),
                         Set.of(),
                         Map.of(),
-                        80);
+                        80,
+                        3);
 
         double[] ms = new double[PLANS];
         int moves = 0;

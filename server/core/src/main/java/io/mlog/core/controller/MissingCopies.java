@@ -14,7 +14,8 @@ import java.util.Set;
 
 /**
  * Plans missing replicas of the brokers' internal topics, which were created while there were fewer
- * brokers. Only adds replicas, to {@value #MOST_AT_ONCE} partitions at a time.
+ * brokers. From metadata version 13, the balancer does that sooner for all but the schemas topic,
+ * unless it is off. Only adds replicas, to {@value #MOST_AT_ONCE} partitions at a time.
  *
  * <p>A partition gets its replicas once the partition and the number of brokers in service have not
  * changed for {@value #PATIENCE_MS} ms. So a node that is being removed gets no replicas, and

@@ -80,7 +80,7 @@ final class BalanceDecider {
         Assignments.checkTarget(image, move.replicas());
         require(
                 move.goal() == BalanceGoal.REPLICATION_FACTOR
-                        ? before.origin().followsClusterSize()
+                        ? draft.topic().followsClusterSize(before, image.level())
                                 && move.replicas().size() > present.size()
                         : move.replicas().size() == present.size(),
                 draft,

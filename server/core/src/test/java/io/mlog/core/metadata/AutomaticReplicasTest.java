@@ -22,6 +22,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
@@ -80,6 +81,18 @@ final class AutomaticReplicasTest {
         grow(cluster, "-");
         assertThat(factors(cluster, "t")).containsExactly(3);
         assertThat(factors(cluster, "pair")).containsExactly(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3", "1"})
+    void internalTopicsGrowToTheirOwnFactorBeforeTheyAreMoved(int wanted) {
+        BalancedCluster cluster =
+                BalancedCluster.of("-").withTopic(InternalTopics.TRANSACTION_STATE, 8, 1);
+        cluster.internalReplicas = wanted;
+
+        grow(cluster, "--");
+
+        assertThat(factors(cluster, InternalTopics.TRANSACTION_STATE)).containsExactly(wanted);
     }
 
     @Test

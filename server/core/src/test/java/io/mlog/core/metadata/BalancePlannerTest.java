@@ -160,7 +160,7 @@ class BalancePlannerTest {
                         .collect(Collectors.toSet());
         return BalancePlanner.plan(
                 cluster.image(),
-                new Conditions(goals, cluster.reports(), lost, lost, Set.of(), Map.of(), 80));
+                new Conditions(goals, cluster.reports(), lost, lost, Set.of(), Map.of(), 80, 3));
     }
 
     /**

@@ -63,6 +63,7 @@ final class BalancedCluster {
     long uploadedBytes;
 
     BalanceMode mode = BalanceMode.AUTO;
+    int internalReplicas = 3;
     boolean mixedVersions;
     boolean watched;
     int copiedReplicas;
@@ -181,6 +182,7 @@ final class BalancedCluster {
                 15 * MINUTE_MS,
                 5 * MINUTE_MS,
                 80,
+                internalReplicas,
                 BalancePolicy.PLAN_MS,
                 BalancePolicy.STALL_MS);
     }

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.Plural;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -28,6 +29,7 @@ public final class BalancePlanner {
 
     private final Conditions conditions;
     private final BalanceProgress begun;
+    private final int level;
     private final int defaultReplicas;
     private final Layout layout;
     private final Absences absences;
@@ -37,6 +39,7 @@ public final class BalancePlanner {
     private BalancePlanner(MetadataImage image, Conditions conditions) {
         this.conditions = conditions;
         this.begun = image.balance().progress();
+        this.level = image.level();
         this.defaultReplicas =
                 Math.min(
                         image.defaultsInEffect().replicationFactor(),
@@ -202,22 +205,26 @@ public final class BalancePlanner {
     /** A partition that moves for an earlier goal gets its replicas in a later plan. */
     private void addReplicas(PlannedPartition partition) {
         int present = partition.replicas.size();
-        if (present >= defaultReplicas
-                || !partition.image.origin().followsClusterSize()
+        TopicImage topic = partition.topic.image;
+        int wanted =
+                InternalTopics.contains(topic.name())
+                        ? conditions.internalReplicas()
+                        : defaultReplicas;
+        if (present >= wanted
+                || !topic.followsClusterSize(partition.image, level)
                 || !partition.isSteady()
                 || partition.goal != null) {
             return;
         }
-        TopicImage topic = partition.topic.image;
         Predicate<PlannedBroker> hasRoom = to -> fits(to, partition);
-        int possible = possibleReplicas(partition, hasRoom);
-        if (topic.shouldGrow(present, possible, defaultReplicas)) {
+        int possible = Math.min(wanted, possibleReplicas(partition, hasRoom));
+        if (topic.shouldGrow(present, possible, wanted)) {
             while (partition.replicas.size() < possible) {
                 partition.add(layout.receiver(partition, null, hasRoom).orElseThrow());
             }
             partition.changedFor(BalanceGoal.REPLICATION_FACTOR);
         } else if (topic.shouldGrow(
-                present, possibleReplicas(partition, _ -> true), defaultReplicas)) {
+                present, Math.min(wanted, possibleReplicas(partition, _ -> true)), wanted)) {
             held(Cause.NO_ROOM, BalanceGoal.REPLICATION_FACTOR.reason());
         }
     }
@@ -225,7 +232,7 @@ public final class BalancePlanner {
     private int possibleReplicas(PlannedPartition partition, Predicate<PlannedBroker> allowed) {
         long receivers =
                 layout.available.stream().filter(allowed).filter(to -> !partition.has(to)).count();
-        return Math.min(defaultReplicas, partition.replicas.size() + (int) receivers);
+        return partition.replicas.size() + (int) receivers;
     }
 
     private void spreadOverRacks() {

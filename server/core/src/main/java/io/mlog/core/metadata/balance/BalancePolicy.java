@@ -6,6 +6,7 @@ package io.mlog.core.metadata.balance;
  * @param offlineMs how long a broker must be offline before its replicas are replaced
  * @param settleMs how long the brokers must be unchanged before racks and counts are corrected
  * @param diskPercent the disk use above which a broker is relieved
+ * @param internalReplicas the replication factor to which the internal topics grow
  * @param planMs the interval between two plans while there is work
  * @param stallMs how long a move may copy nothing before it is cancelled
  */
@@ -14,6 +15,7 @@ public record BalancePolicy(
         long offlineMs,
         long settleMs,
         int diskPercent,
+        int internalReplicas,
         long planMs,
         long stallMs) {
     public static final long PLAN_MS = 10_000;

@@ -217,7 +217,8 @@ public final class BalanceSchedule {
                         phase.lost,
                         running.resting(onRequest),
                         running.freedBytes(),
-                        policy.diskPercent()),
+                        policy.diskPercent(),
+                        policy.internalReplicas()),
                 onRequest);
         boolean incomplete =
                 plan.blockers().stream().anyMatch(each -> each.cause() == Cause.NO_REPORT);

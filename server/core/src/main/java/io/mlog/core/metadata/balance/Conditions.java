@@ -15,6 +15,7 @@ import java.util.Set;
  * @param resting the partitions that were moved recently
  * @param freedBytes by broker, the replicas just removed, which its report may still count
  * @param diskPercent see {@link BalancePolicy}
+ * @param internalReplicas see {@link BalancePolicy}
  */
 public record Conditions(
         Set<BalanceGoal> goals,
@@ -23,7 +24,8 @@ public record Conditions(
         Set<Integer> lost,
         Set<TopicIdPartition> resting,
         Map<Integer, Long> freedBytes,
-        int diskPercent) {
+        int diskPercent,
+        int internalReplicas) {
 
     private static final int RELIEF_PERCENT = 10;
 
@@ -33,6 +35,7 @@ public record Conditions(
     }
 
     Conditions withGoals(Set<BalanceGoal> other) {
-        return new Conditions(other, reports, missing, lost, resting, freedBytes, diskPercent);
+        return new Conditions(
+                other, reports, missing, lost, resting, freedBytes, diskPercent, internalReplicas);
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.core.metadata.image;
 
+import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,13 @@ public record TopicImage(
     /** The smallest ISR for acks=all with this replication factor, which it never exceeds. */
     public int minInsyncReplicas(int replicas) {
         return Math.min(configuredMinIsr().orElse(TopicConfigs.defaultMinIsr(replicas)), replicas);
+    }
+
+    /** Whether the balancer may add replicas to a partition of this topic. */
+    public boolean followsClusterSize(PartitionImage partition, int level) {
+        return InternalTopics.contains(name)
+                ? level >= MetadataLevel.AUTOMATIC_REPLICAS && !partition.origin().pinned()
+                : partition.origin().followsClusterSize();
     }
 
     /**
