@@ -197,7 +197,7 @@ class TrustedTimeTest {
     }
 
     @Test
-    void aBrokerWithANewDiskTakesTheGapOfItsPeers() {
+    void aBrokerWithAnEmptyDiskTakesTheGapOfItsPeers() {
         agreement = ClockAgreement.start(wallMs(), uptimeMs, Optional.empty());
 
         agreement = agreement.next(wallMs(), uptimeMs, List.of(newPeer()), 1);
@@ -212,7 +212,7 @@ class TrustedTimeTest {
     }
 
     @Test
-    void aBrokerWithANewDiskConfirmsNoStop() {
+    void aBrokerWithAnEmptyDiskConfirmsNoStop() {
         restartAfter(YEAR_MS);
 
         read(newPeer(), newPeer());
@@ -221,7 +221,7 @@ class TrustedTimeTest {
     }
 
     @Test
-    void theBrokersOfANewClusterTrustTheirClocksEvenIfOneStaysSilent() {
+    void theBrokersOfAnEmptyClusterTrustTheirClocksEvenIfOneStaysSilent() {
         agreement = ClockAgreement.start(wallMs(), uptimeMs, Optional.empty());
         ClockAgreement allResponded = agreement.next(wallMs(), uptimeMs, List.of(newPeer()), 0);
         pass(ClockAgreement.EVIDENCE_WAIT_MS);

@@ -198,7 +198,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void aBrokerWithANewDiskNeitherConfirmsNorStoresItsClockBeforeItKnowsItsPeers() {
+    void aBrokerWithAnEmptyDiskNeitherConfirmsNorStoresItsClockBeforeItKnowsItsPeers() {
         peersTrustedMs = time.millis();
         time.pass(9 * DAY_MS);
         ClusterClock clock = firstOf(3);

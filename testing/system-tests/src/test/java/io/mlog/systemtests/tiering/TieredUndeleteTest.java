@@ -2,6 +2,7 @@ package io.mlog.systemtests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
@@ -148,9 +149,12 @@ class TieredUndeleteTest {
                 TieredTopic back = undelete(admin, broker, topic.name());
 
                 assertThat(back.id()).isEqualTo(topic.id());
+                Numbered.verify(broker.address(), back, 0, 20);
                 Numbered.write(broker.address(), back, 5);
                 back.awaitUploaded();
-                Numbered.verify(broker.address(), back, 0, 25);
+                // Nothing shows that the lost log ended where its uploads did.
+                long afterGap = 20 + RemoteLog.GAP_OFFSETS;
+                Numbered.verify(broker.address(), back, afterGap, afterGap + 5);
             }
         }
     }
