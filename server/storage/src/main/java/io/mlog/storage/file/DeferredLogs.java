@@ -145,6 +145,7 @@ public final class DeferredLogs {
     /** Lists a log of the previous process again in memory, after the loss of the file. */
     public synchronized void restore(PartitionName name) {
         entries.putIfAbsent(key(name), new Entry(name, null));
+        unsaved.add(name);
         changed = true;
     }
 

@@ -49,6 +49,17 @@ class DeferredLogsFileTest {
     }
 
     @Test
+    void aLogThatWasRestoredFromTheJournalIsWithdrawnDurably() throws IOException {
+        list.restore(name(0));
+        list.saveChanges();
+        assertThat(stored()).containsExactly(name(0));
+
+        list.withdraw(name(0));
+
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
     void outdatedChangesDoNotAccumulate() throws IOException {
         add(0, LONG);
         long compact = store.usedBytes();
