@@ -13,6 +13,7 @@ import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
 import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.clock.TrustedTime;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -137,7 +138,8 @@ final class BrokerLife {
                                                 () -> readAnotherClock = true),
                                         machine.clock(),
                                         lifetime,
-                                        Optional.empty()))
+                                        // The worst case: only other clocks can correct it.
+                                        Optional.of(TrustedTime.of(machine.clock().millis()))))
                         : Optional.empty();
         InstantSource clock = clusterClock.isPresent() ? clusterClock.get() : machine.clock();
         DeletionClock deletions =
