@@ -113,7 +113,6 @@
     <cyclonedx.version>13.5.0</cyclonedx.version>
     <!-- Fetched by scripts/fuzz; no module depends on it. -->
     <jazzer.version>0.30.0</jazzer.version>
-    <asm.version>9.11.1</asm.version>
 
     <!-- Whether a module is for us alone; the others are published. -->
     <mlog.internal>true</mlog.internal>

@@ -12,9 +12,6 @@
   <description>Java client of the JSON RPC: producer, consumer, admin</description>
   <properties>
     <mlog.internal>false</mlog.internal>
-    <!-- Applications use this module on Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>

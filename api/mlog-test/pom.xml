@@ -12,8 +12,6 @@
   <description>A real broker inside a JVM test, for everything that speaks Kafka's protocol</description>
   <properties>
     <mlog.internal>false</mlog.internal>
-    <!-- What is here runs in the JVMs of others. -->
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- That of the toolchain, unless Maven itself runs on Java 25. -->
     <packing.java>java</packing.java>
     <!-- No other module is left to use the second CPU. -->

@@ -12,9 +12,6 @@
   <description>Frames and the messages of the JSON RPC, shared by server and client</description>
   <properties>
     <mlog.internal>false</mlog.internal>
-    <!-- Applications use this module on Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>

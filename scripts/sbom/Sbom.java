@@ -90,7 +90,7 @@ final class Sbom {
                         .putObject("pedigree")
                         .put(
                                 "notes",
-                                "Only the classes that the broker uses, rewritten for Java 17");
+                                "Only the classes that the broker uses, rewritten to ignore the default locale");
             }
         }
         hash(product, sha256(jar));

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-embedded</artifactId>
   <name>mlog embedded</name>
-  <description>The broker inside mlog-test, and how its classes are packed there for Java 17</description>
+  <description>The broker inside mlog-test, and how its classes are packed there</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -34,12 +34,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <!-- For the packing, which leaves it out of the jar. -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-commons</artifactId>
-      <version>${asm.version}</version>
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>

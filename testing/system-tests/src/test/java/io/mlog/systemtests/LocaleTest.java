@@ -97,7 +97,7 @@ class LocaleTest {
     void mlogTestNeitherFollowsNorChangesTheLocaleOfTheApplication() throws Exception {
         String jar = Checkout.root().resolve("api/mlog-test/target/*").toString();
         Launch application =
-                Launch.of(Jdks.java("17").toString(), "-XX:TieredStopAtLevel=1", "-cp", jar)
+                Launch.of(Jdks.current().toString(), "-XX:TieredStopAtLevel=1", "-cp", jar)
                         .with(JAVA_LOCALE.split(" "))
                         .with("testing/system-tests/src/test/resources/BrokersInLocale.java");
 

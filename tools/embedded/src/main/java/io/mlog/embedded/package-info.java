@@ -1,6 +1,6 @@
 /**
  * The brokers inside {@code mlog-test}: a cluster in memory, behind a class loader of its own, so
- * that only types of the JDK pass between it and the tests. Runs on Java 17 once it is packed.
+ * that only types of the JDK pass between it and the tests.
  */
 @NullMarked
 package io.mlog.embedded;

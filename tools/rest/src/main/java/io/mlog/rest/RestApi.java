@@ -12,7 +12,7 @@ import io.mlog.services.http.HttpRoutes;
 import io.mlog.services.http.HttpSender.Permission;
 import io.mlog.services.http.RequestUri;
 import io.mlog.services.memory.MemoryBudget;
-import io.mlog.services.runtime.VirtualWorkers;
+import io.mlog.services.runtime.Workers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * limits how many run or wait.
  */
 public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
-    private final ExecutorService threads = VirtualWorkers.perTask("mlog-rest");
+    private final ExecutorService threads = Workers.virtualPerTask("mlog-rest");
     private final RestMemory memory;
     private final Clients clients;
     private final EndWatchers watchers;

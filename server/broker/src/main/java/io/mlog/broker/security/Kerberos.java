@@ -5,7 +5,6 @@ import io.mlog.config.SecurityConfig;
 import io.mlog.kafka.security.KerberosNames;
 import io.mlog.model.Principals;
 import java.nio.ByteBuffer;
-import java.security.PrivilegedAction;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,9 +67,8 @@ final class Kerberos {
         private @Nullable SaslServer server;
 
         @Override
-        @SuppressWarnings("removal") // mlog-test runs on Java 17, which lacks Subject.callAs.
         public Outcome step(byte[] token) {
-            return Subject.doAs(subject, (PrivilegedAction<Outcome>) () -> evaluate(token));
+            return Subject.callAs(subject, () -> evaluate(token));
         }
 
         private Outcome evaluate(byte[] token) {

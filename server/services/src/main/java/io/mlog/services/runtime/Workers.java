@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -88,6 +89,15 @@ public final class Workers implements MetricSource, AutoCloseable {
         return executor(name, 1, 1, onFailure, new DiscardPolicy());
     }
 
+    /**
+     * An executor with a virtual thread per task, which logs failures. Its owner limits the tasks
+     * and shuts it down.
+     */
+    public static ExecutorService virtualPerTask(String name) {
+        return Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual().name(name).uncaughtExceptionHandler(Workers::log).factory());
+    }
+
     /** A timer whose thread starts with the first task. A task that throws stops the broker. */
     public ScheduledTimer timer(String name) {
         ScheduledThreadPoolExecutor executor =
@@ -132,11 +142,15 @@ public final class Workers implements MetricSource, AutoCloseable {
                             if (onFailure == OnFailure.STOP_BROKER) {
                                 fatal.accept(failure);
                             } else {
-                                LoggerFactory.getLogger(Workers.class)
-                                        .error("a task failed on {}", thread.getName(), failure);
+                                log(thread, failure);
                             }
                         });
         return name.endsWith("-") ? threads.name(name, 0) : threads.name(name);
+    }
+
+    private static void log(Thread thread, Throwable failure) {
+        LoggerFactory.getLogger(Workers.class)
+                .error("a task failed on {}", thread.getName(), failure);
     }
 
     private synchronized void register(String name, ThreadPoolExecutor executor) {

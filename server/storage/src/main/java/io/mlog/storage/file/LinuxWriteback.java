@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>The JDK does not reveal the descriptor of a channel, so each call opens the file for reading.
  * If the name refers to another file by then, that file is written back early, which is harmless.
  *
- * <p>The embedded broker for Java 17 omits the classes of this package whose names start with
- * {@code Linux} or {@code Real}.
+ * <p>The embedded broker omits the classes of this package whose names start with {@code Linux} or
+ * {@code Real}.
  */
 final class LinuxWriteback {
     private static final Logger LOG = LoggerFactory.getLogger(LinuxWriteback.class);

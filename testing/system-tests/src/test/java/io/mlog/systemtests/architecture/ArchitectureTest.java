@@ -434,7 +434,6 @@ final class ArchitectureTest {
                 onlyIn("org.snakeyaml..", "io.mlog.cli.apply.."),
                 onlyIn("picocli..", "io.mlog.cli.."),
                 onlyIn("org.junit..", "io.mlog.test.."),
-                onlyIn("org.objectweb.asm..", "io.mlog.embedded.pack.."),
                 onlyIn("ch.qos.logback..", "io.mlog.cli.server.."));
     }
 

@@ -42,61 +42,54 @@ class ExampleTest {
 
     @TempDir private Path classes;
 
-    /** Versions of Java, Kafka's clients and JUnit. CI runs only the oldest. */
+    /** Versions of Kafka's clients and JUnit. CI runs only the oldest. */
     static Stream<Arguments> versions() {
         return Stream.of(
-                        Arguments.of("17", "2.8.2", "1.11.4"),
-                        Arguments.of("17", "3.9.1", "1.11.4"),
-                        Arguments.of("17", "4.4.0", "6.1.3"),
-                        Arguments.of("21", "2.8.2", "1.11.4"),
-                        Arguments.of("21", "4.4.0", "6.1.3"),
-                        Arguments.of("25", "2.8.2", "1.11.4"),
-                        Arguments.of("25", "3.9.1", "6.1.3"),
-                        Arguments.of("25", "4.4.0", "6.1.3"))
-                .limit(Scale.of(1, 8));
+                        Arguments.of("2.8.2", "1.11.4"),
+                        Arguments.of("3.9.1", "6.1.3"),
+                        Arguments.of("4.4.0", "6.1.3"))
+                .limit(Scale.of(1, 3));
     }
 
     @Tag("scaled")
     @ParameterizedTest
     @MethodSource("versions")
-    void everyJavaRunsItWithClientsOfEveryAge(String java, String clients, String junit)
-            throws Exception {
-        run(java, clients, junit);
-    }
-
-    /** It needs newer clients than the other examples. */
-    @Test
-    void theOldestJavaRunsTheExampleOfShareGroups() throws Exception {
-        assertThat(run("share-groups", "17", "4.4.0", "1.11.4", "none")).contains("JobsTest");
-    }
-
-    private void run(String java, String clients, String junit) throws Exception {
+    void theExampleRunsWithClientsOfEveryAge(String clients, String junit) throws Exception {
         // Old clients log in by a method that Java 24 has given up.
-        boolean hasSasl = !(java.equals("25") && clients.equals("2.8.2"));
+        boolean hasSasl = !clients.equals("2.8.2");
 
-        String report = run("mlog-test", java, clients, junit, hasSasl ? "none" : ".*RightsTest");
+        String report = run("mlog-test", clients, junit, hasSasl ? "none" : ".*RightsTest");
 
         assertThat(report).contains("FailoverTest", "OrdersTest", "SchemasTest", "TransferTest");
         assertThat(report.contains("RightsTest")).isEqualTo(hasSasl);
     }
 
+    /** These need newer clients than the other examples. */
+    @Test
+    void theExamplesOfShareGroupsAndPermissionsRunWithTheLatestClients() throws Exception {
+        compile(
+                Checkout.root().resolve("examples/mlog-test/src/test/java"),
+                classPath("4.4.0", "6.1.3"));
+
+        assertThat(
+                        run(
+                                "share-groups",
+                                "4.4.0",
+                                "6.1.3",
+                                ".*(Failover|Orders|Schemas|Transfer)Test"))
+                .contains("JobsTest", "RightsTest");
+    }
+
     /** Prints nothing either: a warning of ours would be one in the tests of everybody. */
-    private String run(String example, String java, String clients, String junit, String excluded)
+    private String run(String example, String clients, String junit, String excluded)
             throws Exception {
-        String classPath =
-                Stream.of(
-                                jar(PACKED, "mlog-test-"),
-                                jar(OTHERS, "kafka-clients-" + clients),
-                                jar(OTHERS, "slf4j-api-"),
-                                jar(OTHERS, "junit-platform-console-standalone-" + junit))
-                        .map(Path::toString)
-                        .collect(Collectors.joining(File.pathSeparator));
+        String classPath = classPath(clients, junit);
         compile(Checkout.root().resolve("examples/" + example + "/src/test/java"), classPath);
         Ran ran =
                 Commands.run(
                                 LIMIT,
                                 Launch.of(
-                                        Jdks.java(java).toString(),
+                                        Jdks.current().toString(),
                                         "-XX:TieredStopAtLevel=1",
                                         "-XX:+UseSerialGC",
                                         "-cp",
@@ -115,9 +108,19 @@ class ExampleTest {
         return ran.out();
     }
 
+    private static String classPath(String clients, String junit) throws IOException {
+        return Stream.of(
+                        jar(PACKED, "mlog-test-"),
+                        jar(OTHERS, "kafka-clients-" + clients),
+                        jar(OTHERS, "slf4j-api-"),
+                        jar(OTHERS, "junit-platform-console-standalone-" + junit))
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
     private void compile(Path example, String classPath) throws IOException {
         Stream<String> options =
-                Stream.of("--release=17", "-proc:none", "-cp", classPath, "-d", classes.toString());
+                Stream.of("-proc:none", "-cp", classPath, "-d", classes.toString());
         String[] arguments =
                 Stream.concat(options, sources(example).stream().map(Path::toString))
                         .toArray(String[]::new);

@@ -10,18 +10,21 @@ import java.util.stream.Stream;
 public final class Jdks {
     private Jdks() {}
 
+    /** The launcher of the JDK that runs the tests. */
+    public static Path current() {
+        return Path.of(System.getProperty("java.home"), "bin/java");
+    }
+
     /**
-     * The launcher of a JDK of that version: the one that runs this, one beside it, one from {@code
-     * .ci/install}, or the one that a variable such as {@code JAVA_HOME_21} names.
+     * The launcher of a JDK of that version: the one that a variable such as {@code JAVA_HOME_17}
+     * names, or one in the same directory as the current JDK.
      */
     public static Path java(String version) throws IOException {
         Path own = Path.of(System.getProperty("java.home"));
-        Path installed =
-                Checkout.root().resolve("testing/system-tests/target/jdk-" + version + "/lib/jvm");
         Stream<Path> named = Stream.ofNullable(System.getenv("JAVA_HOME_" + version)).map(Path::of);
         try (Stream<Path> beside = Files.list(own.resolve(".."))) {
             Optional<Path> home =
-                    Stream.concat(named, Stream.concat(Stream.of(own, installed), beside))
+                    Stream.concat(named, beside)
                             .filter(folder -> isJava(version, folder))
                             .findFirst();
             Tools.requireOrSkip(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Folders;
-import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import java.io.IOException;
@@ -210,7 +209,7 @@ class PublishedTest {
 
     private void useWithKafkasClients(FolderMaven maven) throws Exception {
         // The SASL code of Kafka's client 2.8 uses an API that Java 24 has disabled.
-        testExample(maven, "mlog-test", "-Dkafka.version=2.8.2", "-Djvm=" + Jdks.java("17"));
+        testExample(maven, "mlog-test", "-Dkafka.version=2.8.2", "-Dtest=!RightsTest");
         for (String version : List.of("3.9.1", "4.4.0")) {
             testExample(maven, "mlog-test", "-Dkafka.version=" + version);
         }

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compiles and runs the programs of docs/guides/java-client.md as a reader would: each as a file of
- * its own, on Java 17, with only the jars of the client. Also compiles the other Java code of the
- * released manual.
+ * its own, with only the jars of the client. Also compiles the other Java code of the released
+ * manual.
  */
 final class ReadmeProgramsTest {
     private static final Duration LIMIT = Duration.ofSeconds(50);
@@ -54,7 +54,7 @@ final class ReadmeProgramsTest {
     @ParameterizedTest(name = "version {index}")
     @MethodSource("versions")
     @Timeout(180)
-    void programsCompileAndDoWhatTheySayOnJava17(List<String> programs) throws Exception {
+    void programsCompileAndDoWhatTheySay(List<String> programs) throws Exception {
         assertThat(programs).hasSize(3);
         try (TestBroker broker = TestBroker.in(dir.resolve("data"))) {
             broker.start();
@@ -82,6 +82,20 @@ final class ReadmeProgramsTest {
         assertThat(exit).withFailMessage(() -> fragments.failure(errors.toString(UTF_8))).isZero();
     }
 
+    @Test
+    void theGuideQuotesTheErrorsOfAnOlderJava() throws Exception {
+        String guide = ManualPage.at("guides/java-client.md").text();
+        Path program = Files.writeString(dir.resolve("Program.java"), programs(guide).getFirst());
+        Launch older = Launch.of(Jdks.java("17").toString(), "-cp", clientJars());
+        String ofCompiler = "class file has wrong version 69.0";
+        String ofJvm = "compiled by a more recent version of the Java Runtime";
+
+        assertThat(Commands.run(LIMIT, older.with(program.toString())).err()).contains(ofCompiler);
+        assertThat(Commands.run(LIMIT, older.with("io.mlog.client.AdminClient")).err())
+                .contains(ofJvm);
+        assertThat(guide).contains(ofCompiler, ofJvm);
+    }
+
     private static List<String> programs(String page) {
         String section = page.substring(page.indexOf("## Example programs\n")).split("\n## ", 2)[0];
         return JAVA_BLOCK.matcher(section).results().map(block -> block.group(1)).toList();
@@ -106,7 +120,7 @@ final class ReadmeProgramsTest {
                 Commands.run(
                         LIMIT,
                         Launch.of(
-                                Jdks.java("17").toString(),
+                                Jdks.current().toString(),
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 clientJars(),

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** The folders and jars of a class path, as Java 17 reads them. One thread. */
+/** The folders and jars of a class path, as Java 25 reads them. One thread. */
 final class ClassPath implements Closeable {
-    private static final Runtime.Version OLDEST = Runtime.Version.parse("17");
+    private static final Runtime.Version OLDEST = Runtime.Version.parse("25");
 
     /** A folder or a jar. */
     interface Place extends Closeable {

@@ -46,7 +46,7 @@ public final class PackBroker {
         this.folder = folder;
     }
 
-    /** Packs; fails when a class needs something that Java 17 and {@code Java17} lack. */
+    /** Packs the broker, unless the packed classes are current. */
     public static void main(String[] arguments) throws IOException {
         Path folder = Path.of(arguments[0]);
         Path stamp = Path.of(arguments[1]);
@@ -85,16 +85,9 @@ public final class PackBroker {
                         EmbeddedCluster.class.getName(),
                         EmbeddedSecurity.class.getName(),
                         QuietLogging.class.getName(),
-                        FixedLocale.class.getName(),
-                        "io.mlog.embedded.Java17");
-        try (Java17Api api = Java17Api.ofThisJdk()) {
-            ForJava17 forJava17 = new ForJava17(api);
-            for (Map.Entry<String, byte[]> type : reachable.classes().entrySet()) {
-                write(
-                        type.getKey() + ".classdata",
-                        LocaleCalls.rewritten(forJava17.rewritten(type.getValue())));
-            }
-            forJava17.requireNothingMissing();
+                        FixedLocale.class.getName());
+        for (Map.Entry<String, byte[]> type : reachable.classes().entrySet()) {
+            write(type.getKey() + ".classdata", LocaleCalls.rewritten(type.getValue()));
         }
         for (Map.Entry<String, String> service : reachable.services().entrySet()) {
             write(service.getKey(), service.getValue().getBytes(StandardCharsets.UTF_8));

@@ -1,6 +1,11 @@
 package io.mlog.embedded.pack;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,13 +15,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.commons.ClassRemapper;
-import org.objectweb.asm.commons.Remapper;
 
 /**
  * The classes that a program may load: those that a loaded class names, also as a string, and the
@@ -31,12 +29,15 @@ record Reachable(Map<String, byte[]> classes, Map<String, String> services) {
             Pattern.compile(
                     "io/mlog/broker/life/NetworkClusterServices|io/mlog/storage/file/(Linux|Real).*"
                             + "|io/mlog/cluster/net/AesGcmSealing"
-                            + "|io/netty/channel/epoll/.*|org/objectweb/asm/.*");
+                            + "|io/netty/channel/epoll/.*");
 
     /** The library for lz4 puts the names of its classes together while it runs. */
     private static final Pattern TAKEN_WHOLE = Pattern.compile("(net/jpountz/.*)\\.class");
 
     private static final Pattern NAME = Pattern.compile("[\\w$]+(\\.[\\w$]+)+");
+
+    /** A type in a descriptor or a generic signature. */
+    private static final Pattern TYPE = Pattern.compile("L([\\w$]+(?:/[\\w$]+)+)[;<]");
 
     static Reachable from(ClassPath classPath, String... roots) throws IOException {
         Reachable found = new Reachable(new TreeMap<>(), new TreeMap<>());
@@ -64,10 +65,16 @@ record Reachable(Map<String, byte[]> classes, Map<String, String> services) {
     }
 
     private static void addNamed(byte[] type, Deque<String> waiting) {
-        new ClassReader(type)
-                .accept(
-                        new ClassRemapper(new Strings(waiting), new Names(waiting)),
-                        ClassReader.SKIP_DEBUG);
+        for (PoolEntry constant : ClassFile.of().parse(type).constantPool()) {
+            switch (constant) {
+                case ClassEntry named -> waiting.add(named.asInternalName());
+                case StringEntry text when NAME.matcher(text.stringValue()).matches() ->
+                        waiting.add(text.stringValue().replace('.', '/'));
+                case Utf8Entry text ->
+                        TYPE.matcher(text).results().forEach(found -> waiting.add(found.group(1)));
+                default -> {}
+            }
+        }
     }
 
     private void addProviders(String service, ClassPath classPath, Deque<String> waiting)
@@ -82,49 +89,6 @@ record Reachable(Map<String, byte[]> classes, Map<String, String> services) {
         if (!providers.isEmpty()) {
             services.put(file, providers.stream().collect(Collectors.joining("\n")));
             providers.forEach(provider -> waiting.add(provider.replace('.', '/')));
-        }
-    }
-
-    /** Collects every type that a class names. */
-    private static final class Names extends Remapper {
-        private final Deque<String> waiting;
-
-        Names(Deque<String> waiting) {
-            super(Opcodes.ASM9);
-            this.waiting = waiting;
-        }
-
-        @Override
-        public String map(String name) {
-            waiting.add(name);
-            return name;
-        }
-    }
-
-    /** Collects strings that may be the names of classes to load. */
-    private static final class Strings extends ClassVisitor {
-        private final Deque<String> waiting;
-
-        Strings(Deque<String> waiting) {
-            super(Opcodes.ASM9);
-            this.waiting = waiting;
-        }
-
-        @Override
-        public MethodVisitor visitMethod(
-                int access,
-                String name,
-                String descriptor,
-                @Nullable String signature,
-                String @Nullable [] exceptions) {
-            return new MethodVisitor(Opcodes.ASM9) {
-                @Override
-                public void visitLdcInsn(Object value) {
-                    if (value instanceof String text && NAME.matcher(text).matches()) {
-                        waiting.add(text.replace('.', '/'));
-                    }
-                }
-            };
         }
     }
 }

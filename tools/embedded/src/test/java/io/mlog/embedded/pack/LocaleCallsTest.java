@@ -2,9 +2,10 @@ package io.mlog.embedded.pack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,8 @@ class LocaleCallsTest {
             return List.of(
                     "%d".formatted(42),
                     String.format("%.1f", 0.5),
-                    "ID".toLowerCase(),
+                    // The branch needs a stack map.
+                    hashCode() == 0 ? "id" : "ID".toLowerCase(),
                     Optional.of("id").map(String::toUpperCase).orElseThrow(),
                     Locale.getDefault().getLanguage());
         }
@@ -27,9 +29,7 @@ class LocaleCallsTest {
 
     @Test
     void aRewrittenClassIgnoresTheDefaultLocale() throws Exception {
-        String name = Library.class.getName();
-        byte[] type = LocaleCalls.rewritten(ForJava17Test.bytes(Library.class));
-        Class<?> loaded = new ForJava17Test.Loader(Map.of(name, type)).loadClass(name);
+        Class<?> loaded = rewritten(Library.class);
         Supplier<?> rewritten = (Supplier<?>) loaded.getConstructor().newInstance();
         List<String> english = List.of("42", "0.5", "id", "ID", "en");
 
@@ -40,6 +40,18 @@ class LocaleCallsTest {
             assertThat(rewritten.get()).isEqualTo(english);
         } finally {
             Locale.setDefault(before);
+        }
+    }
+
+    private static Class<?> rewritten(Class<?> type) throws IOException {
+        String file = type.getName().replace('.', '/') + ".class";
+        try (InputStream in = ClassLoader.getSystemResourceAsStream(file)) {
+            byte[] bytes = LocaleCalls.rewritten(in.readAllBytes());
+            return new ClassLoader(type.getClassLoader()) {
+                Class<?> define() {
+                    return defineClass(type.getName(), bytes, 0, bytes.length);
+                }
+            }.define();
         }
     }
 }
