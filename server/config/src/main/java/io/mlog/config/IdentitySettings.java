@@ -20,9 +20,18 @@ public final class IdentitySettings {
             text(
                             "oauth-groups-claim",
                             TEXT,
-                            "a claim, or a JSON Pointer such as /realm_access/roles",
+                            "a claim, or a path such as realm_access.roles or /realm_access/roles",
                             "CLAIM",
                             "The claim of a token that lists the user's groups. If unset, tokens have no groups.")
+                    .with(CLUSTER_WIDE);
+
+    public static final Setting<String> GROUPS_SEPARATOR =
+            text(
+                            "oauth-groups-separator",
+                            "\\p{Punct}|space",
+                            "a punctuation character, or the word space",
+                            "CHARACTER",
+                            "Splits a groups claim that is one text into several groups. If unset, such a text is one group.")
                     .with(CLUSTER_WIDE);
 
     public static final Setting<String> USER_PREFIX =
@@ -151,6 +160,7 @@ public final class IdentitySettings {
     static final List<Setting<?>> ALL =
             List.of(
                     GROUPS_CLAIM,
+                    GROUPS_SEPARATOR,
                     USER_PREFIX,
                     SHARED_USERS,
                     ACCEPT_ID_TOKENS,

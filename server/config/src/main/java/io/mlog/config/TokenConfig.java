@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * @param issuers that of {@code oauth-issuer} first, if it is set
  * @param groupsClaim the names on the path to the claim; empty if tokens have no groups
+ * @param groupsSeparator empty if a claim that is one text is one group
  */
 public record TokenConfig(
         List<Issuer> issuers,
@@ -26,6 +27,7 @@ public record TokenConfig(
         Optional<SettingFile> ca,
         String principalClaim,
         List<String> groupsClaim,
+        Optional<String> groupsSeparator,
         boolean acceptsIdTokens) {
     /** The beginning of the names of Kubernetes' users and groups. */
     public static final String KUBERNETES_PREFIX = "system:";
@@ -85,6 +87,8 @@ public record TokenConfig(
                         values.find(IdentitySettings.GROUPS_CLAIM)
                                 .map(TokenConfig::path)
                                 .orElse(List.of()),
+                        values.find(IdentitySettings.GROUPS_SEPARATOR)
+                                .map(name -> name.equals("space") ? " " : name),
                         values.of(IdentitySettings.ACCEPT_ID_TOKENS));
         List<String> reserved = config.reservedPrefixes();
         String own = values.find(IdentitySettings.USER_PREFIX).orElse("");
@@ -183,11 +187,11 @@ public record TokenConfig(
                 values.fileOf(IdentitySettings.KUBERNETES_CREDENTIALS, directory + "/ca.crt"));
     }
 
-    /** A text without a leading slash is one name, which may contain dots and slashes. */
+    /** Only a token shows whether a dot is a part of a name, so dots do not split the text here. */
     private static List<String> path(String claim) {
         refuseIf(
                 claim.startsWith("$"),
-                "oauth-groups-claim does not take JSONPath: write a JSON Pointer such as /realm_access/roles");
+                "oauth-groups-claim does not take JSONPath: write a path such as realm_access.roles");
         return claim.startsWith("/")
                 ? Stream.of(claim.substring(1).split("/", -1))
                         .map(name -> name.replace("~1", "/").replace("~0", "~"))

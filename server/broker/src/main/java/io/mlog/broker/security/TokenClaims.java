@@ -54,7 +54,7 @@ final class TokenClaims {
                             "the token's subject cannot authenticate as the requested user, because the name is reserved: set oauth-user-prefix"));
         }
         List<String> groups = new ArrayList<>();
-        for (String group : groups(config.groupsClaim())) {
+        for (String group : groups(config)) {
             if (foreign.stream().anyMatch(group::startsWith)) {
                 throw new Rejection(
                         new Exchange.Failed(
@@ -112,21 +112,20 @@ final class TokenClaims {
     }
 
     /** Dropping a group could lift a denial, so every doubt rejects the token. */
-    private List<String> groups(List<String> path) throws Rejection {
+    private List<String> groups(TokenConfig config) throws Rejection {
+        List<String> path = config.groupsClaim();
         if (path.isEmpty()) {
             return List.of();
         }
         Object value = claims;
         for (String name : path) {
-            if (value != null && !(value instanceof Map)) {
-                throw new Rejection(
-                        "oauth-groups-claim leads into a claim of the token that is not an object");
-            }
-            value = value == null ? null : ((Map<?, ?>) value).get(name);
+            value = member(value, name);
         }
         if (value == null) {
             if ((claims.get("_claim_names") instanceof Map<?, ?> elsewhere
-                            && elsewhere.containsKey(path.getFirst()))
+                            && elsewhere.keySet().stream()
+                                    .anyMatch(
+                                            name -> (path.getFirst() + ".").startsWith(name + ".")))
                     || (path.equals(List.of("groups")) && hasAny("hasgroups"))) {
                 throw new Rejection(
                         "the provider has left the groups out of the token, because the user has too many: make it send only the groups that mlog needs");
@@ -137,8 +136,11 @@ final class TokenClaims {
                 switch (value) {
                     case List<?> list -> list;
                     case String text ->
-                            Stream.of(text.split(",", -1))
-                                    .map(String::strip)
+                            config.groupsSeparator()
+                                    .map(separator ->
+                                            Stream.of(text.split(Pattern.quote(separator), -1))
+                                                    .map(String::strip))
+                                    .orElseGet(() -> Stream.of(text))
                                     .filter(name -> !name.isEmpty())
                                     .toList();
                     default ->
@@ -155,6 +157,26 @@ final class TokenClaims {
             groups.add(name(group, "group"));
         }
         return List.copyOf(groups);
+    }
+
+    /** A dot leads into an object, unless a member has the name with that dot, as URLs do. */
+    private static @Nullable Object member(@Nullable Object parent, String name) throws Rejection {
+        if (parent == null) {
+            return null;
+        }
+        if (!(parent instanceof Map<?, ?> members)) {
+            throw new Rejection(
+                    "oauth-groups-claim leads into a claim of the token that is not an object");
+        }
+        int end = name.length();
+        while (end > 0 && !members.containsKey(name.substring(0, end))) {
+            end = name.lastIndexOf('.', end - 1);
+        }
+        if (end <= 0) {
+            return null;
+        }
+        Object value = members.get(name.substring(0, end));
+        return end == name.length() ? value : member(value, name.substring(end + 1));
     }
 
     private static String name(@Nullable Object value, String what) throws Rejection {

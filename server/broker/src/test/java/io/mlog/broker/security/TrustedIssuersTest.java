@@ -89,7 +89,15 @@ final class TrustedIssuersTest {
             textBlock =
                     """
                     groups              | {'groups':['/sales/admins','/eng/admins','/eng/admins']} | User:ann [Group:/eng/admins, Group:/sales/admins]
-                    groups              | {'groups':'b, a,,Größe'}                   | User:ann [Group:Größe, Group:a, Group:b]
+                    groups              | {'groups':'Finance, Interns'}              | User:ann [Group:Finance, Interns]
+                    groups              | {'groups':'CN=Guests,DC=example'}          | User:ann [Group:CN=Guests,DC=example]
+                    groups              | {'groups':''}                              | User:ann []
+                    realm_access.roles  | {'realm_access':{'roles':['a']}}           | User:ann [Group:a]
+                    access.my.app.roles | {'access':{'my.app':{'roles':['a']}}}      | User:ann [Group:a]
+                    a.b                 | {'a.b':['whole'],'a':{'b':['nested']}}     | User:ann [Group:whole]
+                    https://a.test/g    | {}                                         | User:ann []
+                    realm_access.roles  | {'realm_access':['a']}                     | is not an object
+                    realm_access.roles  | {'_claim_names':{'realm_access':'src1'}}   | has left the groups out
                     groups              | {}                                         | User:ann []
                     /realm_access/roles | {'realm_access':{'roles':['a']}}           | User:ann [Group:a]
                     /realm_access/roles | {'groups':['a']}                           | User:ann []
@@ -107,6 +115,26 @@ final class TrustedIssuersTest {
     void groupsComeFromTheClaimAndEveryDoubtRejectsTheToken(
             String claim, String claims, String expected) {
         assertThat(withClaims(claims, "oauth-groups-claim=" + claim)).contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '~',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    ,     ~ 'b, a,,Größe' ~ [Group:Größe, Group:a, Group:b]
+                    |     ~ 'CN=a,DC=x|b' ~ [Group:CN=a,DC=x, Group:b]
+                    space ~ 'a  b'        ~ [Group:a, Group:b]
+                    ,     ~ ['CN=a,DC=x'] ~ [Group:CN=a,DC=x]
+                    """)
+    void aSeparatorSplitsOneTextButNoEntryOfAList(String separator, String claim, String groups) {
+        assertThat(
+                        withClaims(
+                                "{'groups':%s}".formatted(claim),
+                                "oauth-groups-claim=groups",
+                                "oauth-groups-separator=" + separator))
+                .isEqualTo("User:ann " + groups);
     }
 
     @Test
