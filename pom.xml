@@ -72,6 +72,8 @@
     <jackson.version>2.23.1</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -164,6 +166,16 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -22,6 +22,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
     <!-- The examples of docs/reference/json-rpc.md are compared as trees. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

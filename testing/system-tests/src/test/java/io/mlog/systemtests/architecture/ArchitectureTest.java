@@ -419,7 +419,10 @@ final class ArchitectureTest {
                         "io.mlog.protocol..",
                         "io.mlog.formats..",
                         "io.mlog.schemas..",
+                        "io.mlog.services.text..",
+                        "io.mlog.console.registry..",
                         "io.mlog.rest.."),
+                onlyIn("com.github.difflib..", "io.mlog.console.registry.."),
                 onlyIn(
                         "com.fasterxml.jackson.databind..",
                         "io.mlog.formats..",

@@ -42,6 +42,7 @@ class PublishedTest {
                     "io.mlog:mlog-model",
                     "io.mlog:mlog-protocol",
                     "com.fasterxml.jackson.core:jackson-core",
+                    "commons-io:commons-io",
                     "io.netty:netty-handler",
                     "io.netty:netty-common",
                     "io.netty:netty-resolver",

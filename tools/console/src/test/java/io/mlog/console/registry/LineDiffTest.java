@@ -45,7 +45,7 @@ class LineDiffTest {
     }
 
     @Test
-    void beyondTheLimitTheChangedPartIsReplacedAsAWhole() {
+    void beyondTheLimitTheTextIsReplacedAsAWhole() {
         List<String> from = numbers(1, 100_000);
         List<String> to = new ArrayList<>(from);
         for (int line = 10; line <= 99_990; line += 10) {
@@ -56,7 +56,7 @@ class LineDiffTest {
 
         assertThat(hunks)
                 .extracting(LineDiff.Hunk::header)
-                .containsExactly("@@ -8,99987 +8,99987 @@");
+                .containsExactly("@@ -1,100000 +1,100000 @@");
         assertThat(applied(hunks, from).equals(to)).isTrue();
     }
 
